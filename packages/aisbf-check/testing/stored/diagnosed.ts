@@ -1,0 +1,26 @@
+import { allChecks } from '../../src/checks/registry.js';
+import { contractOf } from '../../src/contracts/registry.js';
+import { diagnoseFully } from '../../src/diagnose/diagnose.js';
+import { judgeRecord } from '../../src/diagnose/judge.js';
+import type { RunView } from '../../src/diagnose/rule.js';
+import type { Finding } from '../../src/model/finding.js';
+import { oncePer } from '../../src/model/once.js';
+import type { RunRecord } from '../../src/record/events.js';
+import { type RerunOptions, rerun } from './rerun.js';
+
+export type Diagnosed = ReturnType<typeof diagnoseFully> & { readonly view: RunView };
+
+const diagnose = (view: RunView): Diagnosed => ({ view, ...diagnoseFully(view, new Date(view.record.started.at)) });
+
+/** A record as it stands, judged and diagnosed on its day. */
+export const diagnosed = oncePer((record: RunRecord): Diagnosed => diagnose(judgeRecord(record, allChecks, contractOf)));
+
+/** The diagnosis of a {@link rerun}: the checks themselves make the results of the edited responses. */
+export function diagnosedRerun(options: RerunOptions): Diagnosed {
+  const { record, results } = rerun(options);
+  return diagnose(judgeRecord(record, options.checks ?? allChecks, contractOf, results));
+}
+
+/** Findings as `id: factor level, factor level`. */
+export const named = (findings: readonly Finding[]): readonly string[] =>
+  findings.map(({ id, culprits }) => `${id}: ${culprits.map(({ factor, level }) => `${factor} ${level}`).join(', ')}`);

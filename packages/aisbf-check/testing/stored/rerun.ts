@@ -1,0 +1,117 @@
+import type { Check, CheckContext } from '../../src/checks/core/check.js';
+import { Drive } from '../../src/checks/core/drive.js';
+import { judgeCase } from '../../src/checks/core/judge-case.js';
+import type { Judging, Responses } from '../../src/checks/core/judging.js';
+import { notSent } from '../../src/checks/core/not-sent.js';
+import { allChecks } from '../../src/checks/registry.js';
+import type { Cluster } from '../../src/cluster-file/cluster.js';
+import { contractOf } from '../../src/contracts/registry.js';
+import { caseId } from '../../src/model/case-id.js';
+import type { Observation } from '../../src/model/observation.js';
+import type { ProbeRequest } from '../../src/model/probe-request.js';
+import type { TestCase } from '../../src/model/test-case.js';
+import type { TestResult } from '../../src/model/test-result.js';
+import { lowestPhase } from '../../src/probe/collect.js';
+import { planRun, type Selection } from '../../src/probe/plan.js';
+import type { RunRecord } from '../../src/record/events.js';
+import type { Edit } from './edits.js';
+import { healthy } from './records.js';
+import { responsesIn } from './responses.js';
+
+export interface RerunOptions {
+  /** Default: the healthy lab. */
+  readonly record?: RunRecord;
+  /** Default: all. */
+  readonly checks?: readonly Check[];
+  /** What the cluster file says otherwise. */
+  readonly cluster?: Partial<Cluster>;
+  readonly selection?: Selection;
+  /** Each gets the response as those before it left it. */
+  readonly edits?: readonly Edit[];
+}
+
+export interface Rerun {
+  readonly ctx: CheckContext;
+  /** By the id of the test case. */
+  readonly results: ReadonlyMap<string, TestResult>;
+  /** What the checks asked for, in order, without the parts of brackets and series. */
+  readonly sent: readonly ProbeRequest[];
+  readonly seen: Responses;
+  /** As the runner would have written it: for `judgeRecord` and `assess`. */
+  readonly record: RunRecord;
+}
+
+const MAX_ROUNDS = 250;
+
+/** Requests within a probe that have an observation of their own. */
+function partsOf(request: ProbeRequest): readonly ProbeRequest[] {
+  if (request.kind === 'bracket') return request.stimuli;
+  if (request.kind !== 'convergence') return [];
+  const changes = request.changes.flatMap(({ make, watchers }) => [make, ...watchers.flatMap(({ first = [], ask }) => [...first, ask])]);
+  return [...request.setup, ...changes, ...request.teardown, ...request.afterwards];
+}
+
+/** What checks are given in a run on the cluster of a record. */
+export function contextOf({ started, decided }: RunRecord = healthy(), cluster: Partial<Cluster> = {}): CheckContext {
+  const contract = contractOf(decided?.contract === 'playbook' ? 'playbook' : 'aisbf-0.99', decided?.release ?? '', decided?.quirks);
+  return { cluster: { ...started.cluster, ...cluster }, contract, seed: started.seed };
+}
+
+const fail = (error: unknown): never => {
+  throw typeof error === 'string' ? new Error(error) : error;
+};
+
+/**
+ * Runs checks against a stored record instead of a cluster. A probe gets what the record holds of it, or of one that it repeats; else it was
+ * not sent. Then come the edits.
+ */
+export function rerun({ record = healthy(), checks = allChecks, cluster, selection, edits = [] }: RerunOptions = {}): Rerun {
+  const ctx = contextOf(record, cluster);
+  const { cells, notApplicable, worstCase } = planRun(checks, ctx, selection, fail);
+  const [results, byKey, stored] = [new Map<string, TestResult>(), new Map<string, Observation>(), responsesIn(record)];
+  const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
+  const startedMs = Date.parse(record.started.at);
+  let [round, nowMs] = [0, 0];
+  const put = (question: ProbeRequest, sentMs: number): void => {
+    const atMs = sentMs + ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
+    const found = stored.same(question) ?? { ...(stored.alike(question) ?? notSent(question)), atMs };
+    const edited = edits.reduce<Observation>((one, edit) => ({ ...one, ...edit(one) }), { ...found, question, round });
+    byKey.set(question.key, { ...edited, at: new Date(startedMs + edited.atMs).toISOString() });
+    nowMs = Math.max(nowMs, edited.atMs + edited.durationMs);
+  };
+  // The requests that decided the contract: checks read them too.
+  for (const { question } of record.observations.filter((one) => one.round === 0)) put(question, 0);
+  const drive = new Drive();
+  function* judge(check: Check, testCase: TestCase): Judging<void> {
+    results.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
+  }
+  for (const { check, cell } of cells) drive.add(judge(check, cell));
+  const sent: ProbeRequest[] = [];
+  const advance = () => drive.advance(seen, (_, error) => fail(error));
+  for (let open = advance(); open.length > 0; open = advance()) {
+    if (++round > MAX_ROUNDS) fail(`Failed to end the run: ${open[0]?.key} is wanted after ${MAX_ROUNDS} rounds. Please mend its check.`);
+    const sentMs = nowMs;
+    for (const request of lowestPhase(open)) {
+      if (byKey.has(request.key)) continue;
+      sent.push(request);
+      const parts = partsOf(request).filter((part) => !byKey.has(part.key) && (request.kind === 'bracket' || stored.same(part)));
+      for (const one of [...parts, request]) put(one, sentMs);
+    }
+  }
+  const { repeated: _, ended, ...events } = record;
+  const { observer: _observer, ...end } = ended ?? fail('Failed to run again: the record has no end. Please take a whole one.');
+  const written: RunRecord = {
+    ...events,
+    started: { ...record.started, cluster: ctx.cluster, checks: checks.map(({ id, version }) => ({ id, version })) },
+    planned: { type: 'planned', cells: cells.map(({ cell }) => cell), notApplicable, worstCase },
+    observations: [...byKey.values()],
+    ended: { ...end, durationMs: nowMs },
+  };
+  return { ctx, results, sent, seen, record: written };
+}
+
+/** The results that are neither passes nor without effect, as `test case: status code`. */
+export const oddities = ({ results }: Rerun): readonly string[] =>
+  [...results]
+    .filter(([, { status }]) => status !== 'pass' && status !== 'not-applicable')
+    .map(([id, { status, code }]) => `${id}: ${status} ${code}`);

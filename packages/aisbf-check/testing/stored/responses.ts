@@ -1,0 +1,41 @@
+import type { Observation } from '../../src/model/observation.js';
+import { oncePer } from '../../src/model/once.js';
+import type { ProbeRequest } from '../../src/model/probe-request.js';
+import type { RunRecord } from '../../src/record/events.js';
+
+const modelOf = (body: unknown): unknown => (typeof body === 'object' && body !== null && 'model' in body ? body.model : undefined);
+
+/** What a probe has in common with its repetitions: all but its number, its prompt and its time. */
+function likenessOf(request: ProbeRequest): unknown {
+  switch (request.kind) {
+    case 'http': {
+      const { to, bearer, method, path, body, chat, jar } = request;
+      return [to, bearer, method, path.replace(/\?.*$/, ''), modelOf(body), chat?.stream, jar];
+    }
+    case 'sql':
+      return [request.account, request.sql];
+    case 'redis':
+      return ['redis', request.op.name];
+    case 'tls':
+      return ['tls', request.to];
+    case 'bracket':
+      return [request.setup.length, request.stimuli.map(likenessOf), request.after.map(({ read }) => likenessOf(read))];
+    case 'convergence':
+      return request.changes.map(({ name }) => name);
+  }
+}
+
+/** What a record holds of a probe. */
+export interface StoredResponses {
+  /** The probe itself. */
+  same(request: ProbeRequest): Observation | undefined;
+  /** The last one that it would repeat: a check asks again after a failure, which a healthy run never had to. */
+  alike(request: ProbeRequest): Observation | undefined;
+}
+
+export const responsesIn = oncePer(({ observations }: RunRecord): StoredResponses => {
+  const likeness = (request: ProbeRequest): string => JSON.stringify(likenessOf(request));
+  const byKey = new Map(observations.map((one) => [one.question.key, one]));
+  const byLikeness = new Map(observations.filter(({ outcome }) => outcome.kind !== 'withheld').map((one) => [likeness(one.question), one]));
+  return { same: ({ key }) => byKey.get(key), alike: (request) => byLikeness.get(likeness(request)) };
+});
