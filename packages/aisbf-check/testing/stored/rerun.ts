@@ -75,7 +75,8 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
   const put = (question: ProbeRequest, sentMs: number): void => {
     const atMs = sentMs + ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
     const found = stored.same(question) ?? { ...(stored.alike(question) ?? notSent(question)), atMs };
-    const edited = edits.reduce<Observation>((one, edit) => ({ ...one, ...edit(one) }), { ...found, question, round });
+    let edited: Observation = { ...found, question, round };
+    for (const edit of edits) edited = { ...edited, ...edit(edited) };
     byKey.set(question.key, { ...edited, at: new Date(startedMs + edited.atMs).toISOString() });
     nowMs = Math.max(nowMs, edited.atMs + edited.durationMs);
   };
