@@ -1,24 +1,24 @@
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { fail } from '../../testing/diagnose/marks.js';
-import { viewOf } from '../../testing/diagnose/view-builder.js';
-import { seededRandom } from '../../testing/diagnose/worlds/draw.js';
+import { fail, pass } from '../checks/core/results.js';
+import { caseId } from '../model/case-id.js';
 import { attributeRemainder } from './attribution.js';
 import type { JudgedCase } from './rule.js';
 
+/** True of three ids in ten, without any order. */
+const failsByChance = (id: string): boolean => createHash('sha256').update(id).digest().readUInt8() < 0.3 * 256;
+
 /** So many nodes with test cases of every route and identity, of which a third fail here and there; and how often a test case's fields were looked at. */
 function scattered(nodes: number) {
-  const random = seededRandom(nodes);
   const looked = { times: 0 };
-  const sample = viewOf([fail({ check: 'route-matrix' }, 'unexpected-content')]).cells.find(({ cell }) => cell.check === 'route-matrix');
-  if (sample === undefined) throw new Error('the view has no cell');
   const cells = Array.from({ length: nodes }, (_, node) => node).flatMap((node) =>
     ['ann', 'ben', 'eve'].flatMap((identity) =>
       ['quick', 'long', 'cheap'].map((route): JudgedCase => {
         const testCase = { check: 'route-matrix', node: `n${node}`, identity, route, entry: 'direct' as const };
-        const verdict = { ...sample.verdict, status: random() < 0.3 ? ('fail' as const) : ('pass' as const) };
+        const id = caseId(testCase);
+        const verdict = failsByChance(id) ? fail('unexpected-content', 'the chat failed') : pass('the chat completed', []);
         return {
-          ...sample,
-          id: `route-matrix/n${node}/${identity}/${route}/direct/-`,
+          id,
           factors: { ...testCase },
           verdict,
           get cell() {

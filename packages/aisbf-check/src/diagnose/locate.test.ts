@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { withPeriods } from '../../testing/diagnose/worlds/periods.js';
 import { type Located, locate as locateAmong } from './locate/locate.js';
 import type { Met, Observation } from './locate/observation.js';
 
@@ -139,9 +138,11 @@ describe('locate', () => {
   it('finds that every third request fails', () => {
     const inOrder = [...requests, ...requests].map((request, at): Observation<Factor> => {
       const shuffled = requests[(at * 37) % requests.length] ?? request;
-      return { met: metBy(shuffled), failed: at % 3 === 1 ? 1 : 0, of: 1 };
+      // Multiples of the true period fail always as well, but each explains only a part.
+      const periods = [2, 3, 6, 9].map((length): Met<Factor> => ({ factor: 'order', level: `every ${length} from ${at % length}` }));
+      return { met: [...metBy(shuffled), ...periods], failed: at % 3 === 1 ? 1 : 0, of: 1 };
     });
-    expect(brief(locate(withPeriods(inOrder)))).toEqual(['attributed every 3 from 1']);
+    expect(brief(locate(inOrder))).toEqual(['attributed every 3 from 1']);
   });
 
   it('says the same in any order', () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { viewOf } from '../../testing/diagnose/view-builder.js';
+import { viewOf } from '../../testing/report/a-view.js';
+import { pass } from '../checks/core/results.js';
 import { caseId } from '../model/case-id.js';
 import type { Observation } from '../model/observation.js';
 import type { RunRecord } from '../record/events.js';
@@ -18,8 +19,6 @@ interface Looked {
 /** The part of a run over so many nodes that one shard has: every twentieth route, and a listing of each node that all shards read. */
 function shardView(nodes: number, index: number, looked: Looked): RunView {
   const base = viewOf([]);
-  const [sample] = base.cells;
-  if (sample === undefined) throw new Error('the view has no cell');
   const observations = Array.from({ length: nodes }, (_, node): Observation => {
     const question = {
       kind: 'http',
@@ -43,7 +42,7 @@ function shardView(nodes: number, index: number, looked: Looked): RunView {
   });
   const cells = Array.from({ length: nodes }, (_, node): JudgedCase => {
     const testCase = { check: 'route-matrix', node: `n${node}`, identity: 'ann', route: `r${index}`, entry: 'direct' as const };
-    const verdict = { ...sample.verdict, evidence: [`GET /api/models n${node}`] };
+    const verdict = { ...pass('the chat completed', []), evidence: [`GET /api/models n${node}`] };
     return {
       id: caseId(testCase),
       factors: {},

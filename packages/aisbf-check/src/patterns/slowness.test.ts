@@ -1,11 +1,17 @@
 import { expect, it } from 'vitest';
-import { exchange } from '../../testing/diagnose/gateway-marks.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { httpRequest, observed } from '../../testing/report/a-view.js';
 import { httpExchanges } from '../contracts/exchange.js';
 import { slownessOf } from './slowness.js';
 
 const responses = (fromMs: number, tookMs: number) =>
   httpExchanges(
-    Array.from({ length: 6 }, (_, nth) => exchange({ to: { kind: 'node', id: 'n' }, status: 200, atMs: fromMs + nth, tookMs })),
+    Array.from({ length: 6 }, (_, nth) => ({
+      ...observed(httpRequest('n', { key: `GET / ${fromMs + nth}`, path: '/', bearer: { kind: 'none' } })),
+      outcome: answered(200, { message: 'AISBF' }),
+      atMs: fromMs + nth,
+      durationMs: tookMs,
+    })),
   );
 
 it('a node is slow where another one is quick in the same seconds', () => {
