@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { engineFindings } from '../../packages/aisbf-check/testing/diagnose/worlds/engine-findings.js';
-import { countPathsFound, demands, onlyNoise, tallyOf, worldsOf } from '../../packages/aisbf-check/testing/diagnose/worlds/index.js';
 import { scenarioSeed } from '../support/scenario-seed.js';
+import { engineFindings } from './worlds/engine-findings.js';
+import { countPathsFound, demands, onlyNoise, tallyOf, worldsOf } from './worlds/index.js';
 
 const seed = scenarioSeed();
 const WORLDS = 25;

@@ -1,4 +1,4 @@
-import type { Level, Observation } from '../../../src/diagnose/locate/observation.js';
+import type { Level, Observation } from '../../../packages/aisbf-check/src/diagnose/locate/observation.js';
 
 const MAX = 10;
 

@@ -1,7 +1,7 @@
-import type { LocateOptions } from '../../../src/diagnose/locate/investigate.js';
-import { type Located, locate } from '../../../src/diagnose/locate/locate.js';
-import type { Candidate } from '../../../src/diagnose/locate/next-requests.js';
-import type { Observation } from '../../../src/diagnose/locate/observation.js';
+import type { LocateOptions } from '../../../packages/aisbf-check/src/diagnose/locate/investigate.js';
+import { type Located, locate } from '../../../packages/aisbf-check/src/diagnose/locate/locate.js';
+import type { Candidate } from '../../../packages/aisbf-check/src/diagnose/locate/next-requests.js';
+import type { Observation } from '../../../packages/aisbf-check/src/diagnose/locate/observation.js';
 import type { Cause, Factor, Outcome } from './hidden-cause.js';
 import { PERIODS, withPeriods } from './periods.js';
 import type { Finding } from './score.js';

@@ -1,9 +1,9 @@
-import { fail, pass } from '../../../src/checks/core/results.js';
-import { attributeRemainder } from '../../../src/diagnose/attribution.js';
-import { groupedBy } from '../../../src/diagnose/look.js';
-import type { JudgedCase } from '../../../src/diagnose/rule.js';
-import { caseId } from '../../../src/model/case-id.js';
-import type { Suspect } from '../../../src/model/finding.js';
+import { fail, pass } from '../../../packages/aisbf-check/src/checks/core/results.js';
+import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/attribution.js';
+import { groupedBy } from '../../../packages/aisbf-check/src/diagnose/look.js';
+import type { JudgedCase } from '../../../packages/aisbf-check/src/diagnose/rule.js';
+import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
+import type { Suspect } from '../../../packages/aisbf-check/src/model/finding.js';
 import type { Cause, Factor, Outcome } from './hidden-cause.js';
 import type { Finding } from './score.js';
 

@@ -1,5 +1,5 @@
-import { type Located, type LocatedCause, locate } from '../../../src/diagnose/locate/locate.js';
-import type { Level, Observation } from '../../../src/diagnose/locate/observation.js';
+import { type Located, type LocatedCause, locate } from '../../../packages/aisbf-check/src/diagnose/locate/locate.js';
+import type { Level, Observation } from '../../../packages/aisbf-check/src/diagnose/locate/observation.js';
 import { drawNumber, type Random, seededRandom, shuffled } from './draw.js';
 import { isWithin } from './hidden-cause.js';
 
