@@ -1,0 +1,10 @@
+import { omit } from 'es-toolkit';
+import type { RunRecord } from '../../src/record/events.js';
+import { healthy } from './records.js';
+
+/** The healthy lab with a cluster file that lacks this key: `cluster` of a rerun can only replace keys. */
+export function healthyWithout(key: 'mysql' | 'release'): RunRecord {
+  const record = healthy();
+  const { cluster } = record.started;
+  return { ...record, started: { ...record.started, cluster: key === 'mysql' ? omit(cluster, ['mysql']) : omit(cluster, ['release']) } };
+}
