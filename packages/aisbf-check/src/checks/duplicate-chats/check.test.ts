@@ -1,20 +1,59 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { judged } from '../../../testing/checks/judged.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import { checkById } from '../registry.js';
+import { unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, http, instead, sql, type Where } from '../../../testing/stored/edits.js';
+import { stored } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import { returning, rewritten } from '../../../testing/stored/store-responses.js';
+import type { Outcome } from '../../model/observation.js';
+import type { Check } from '../core/check.js';
+import { routeMatrix } from '../route-matrix/check.js';
+import { duplicateChats } from './check.js';
 
 const own = '-/alice/alice-own/balancer/-';
+const ENDS_MS = 1900;
 
-goesRed('duplicate-chats', [
+/** What a chat left: usage rows, and for how long its response was in the response cache before it came. */
+interface Left {
+  readonly rows: number;
+  readonly cachedMs?: number;
+}
+
+/** What the counted chats of alice leave, one after the other; the last one stands for all that follow. */
+function leaving(...chats: readonly [Left, ...Left[]]): readonly Edit[] {
+  let nth = 0;
+  const counted =
+    (entry: string): Where =>
+    (request) =>
+      request.kind === 'bracket' && request.factors.identity === 'alice' && request.factors.entry === entry;
+  return [
+    ({ question }) => (question.kind === 'http' && question.chat !== undefined ? { atMs: ENDS_MS - 900, durationMs: 900 } : undefined),
+    instead(counted('direct'), counts({ rows: 1 })),
+    instead(counted('balancer'), () => counts(chats[Math.min(nth++, chats.length - 1)] ?? chats[0])),
+  ];
+}
+
+const counts = ({ rows, cachedMs = 0 }: Left): Outcome => ({
+  kind: 'answered',
+  answer: {
+    kind: 'bracket',
+    before: [returning([{ n: 0 }])],
+    stimuli: [],
+    meanwhile: [{ outcome: { kind: 'answered', answer: { kind: 'redis', ttl: 600 } }, satisfied: true, atMs: ENDS_MS - cachedMs }],
+    after: [{ outcome: returning([{ n: rows }]), satisfied: rows === 2, waitedMs: 1 }],
+    problems: [],
+  },
+});
+const isBracket: Where = ({ kind }) => kind === 'bracket';
+
+goesRed(duplicateChats, [
   {
     fault: 'the balancer sends each chat to two nodes',
-    cell: own,
+    record: 'balancer-repeats-chats',
+    cell: '-/vakirizo/sovajewe/balancer/-',
     code: 'executed-twice',
-    data: { rows: [2, 2, 2], rowsDirect: 1, provider: 'own' },
-    inject: (w) => (w.repeatsChats = true),
+    data: { rows: [2, 2, 2], rowsDirect: 1, provider: 'alice-home' },
   },
   {
     fault: 'others use the same token',
@@ -22,7 +61,7 @@ goesRed('duplicate-chats', [
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'others-used-the-token' },
-    inject: (w) => (w.othersUsage = 1),
+    edits: [instead(isBracket, counts({ rows: 2 }))],
   },
   {
     fault: 'the chat fails',
@@ -30,7 +69,7 @@ goesRed('duplicate-chats', [
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'no-completion' },
-    inject: (w) => (w.balancerDown = true),
+    edits: [instead(http({ balancer: true }), unanswered('refused'))],
   },
   {
     fault: 'a repeat is served from the response cache',
@@ -38,10 +77,7 @@ goesRed('duplicate-chats', [
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'served-from-cache', cachedMs: 700 },
-    inject: (w) => {
-      w.took = () => 900;
-      w.cachedForMs = () => 700;
-    },
+    edits: leaving({ rows: 1, cachedMs: 700 }),
   },
   {
     fault: 'one repeat came before the response was cached, and one after',
@@ -49,55 +85,38 @@ goesRed('duplicate-chats', [
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'served-from-cache', rows: [2, 1] },
-    inject: (w) => {
-      w.took = () => 900;
-      w.cachedForMs = () => {
-        w.repeatsChats = false;
-        return 700;
-      };
-      w.repeatsChats = true;
-    },
+    edits: leaving({ rows: 2, cachedMs: 700 }, { rows: 1, cachedMs: 700 }),
   },
-  { fault: 'MySQL is down', cell: own, status: 'unknown', code: 'store-unreachable', inject: (w) => (w.mysqlDown = true) },
+  {
+    fault: 'MySQL is unreachable from here',
+    cell: own,
+    status: 'unknown',
+    code: 'store-unreachable',
+    edits: [instead(sql(), unanswered('store-refused')), instead(isBracket, unanswered('store-refused'))],
+  },
 ]);
 
 test('one late response is no reason to doubt', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  let late: string | undefined;
-  world.cachedForMs = (key) => {
-    late ??= key;
-    return key === late ? 400 : 0;
-  };
-  const { verdicts } = play(
-    context(),
-    world,
-    ['duplicate-chats'].flatMap((id) => checkById(id) ?? []),
-  );
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(['pass']);
-  expect(late).toBeDefined();
+  const { results, sent } = rerun({ checks: [duplicateChats], edits: leaving({ rows: 1, cachedMs: 400 }, { rows: 1 }) });
+  expect(results.get(`duplicate-chats/${own}`)).toMatchObject({ status: 'pass' });
+  expect(sent.filter(({ kind, factors }) => kind === 'bracket' && factors.identity === 'alice')).toHaveLength(2);
 });
 
 test('the chat that is counted is that of the route, and no completion more', () => {
-  const chatsOf = (...ids: readonly string[]): number => {
-    const world = new World(['n1', 'n2', 'n3']);
-    const checks = ids.flatMap((id) => checkById(id) ?? []);
-    const { verdicts } = play(context(), world, checks);
-    expect([...verdicts.values()].every(({ status }) => status === 'pass')).toBe(true);
-    return world.chats;
+  const chatsOf = (...checks: readonly Check[]): ReadonlySet<string> => {
+    // A response that was cached early by chance would cost a second chat.
+    const notCached = rewritten(isBracket, (response) => (response.kind === 'bracket' ? { ...response, meanwhile: [] } : undefined));
+    const { results, seen } = rerun({ checks, edits: [notCached] });
+    expect([...results.values()].every(({ status }) => status === 'pass')).toBe(true);
+    return new Set([...seen.all()].flatMap(({ question }) => (question.kind === 'http' && question.chat ? question.key : [])));
   };
-  expect(chatsOf('route-matrix', 'duplicate-chats')).toBe(chatsOf('route-matrix'));
+  expect(chatsOf(routeMatrix, duplicateChats)).toEqual(chatsOf(routeMatrix));
 });
 
 test('a record is judged as the run was, whoever asked for the chat first', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.repeatsChats = true;
-  const checks = ['route-matrix', 'duplicate-chats'].flatMap((id) => checkById(id) ?? []);
-  const ctx = context();
-  const { seen } = play(ctx, world, checks);
+  const { ctx, seen } = rerun({ record: stored('balancer-repeats-chats'), checks: [routeMatrix, duplicateChats] });
   const again = { ...ctx };
-  const [matrix, duplicates] = checks;
-  if (matrix === undefined || duplicates === undefined) throw new Error('no such check');
-  for (const testCase of matrix.cells(again)) judged(matrix, testCase, again, seen);
-  const results = duplicates.cells(again).map((testCase) => judged(duplicates, testCase, again, seen));
+  for (const testCase of routeMatrix.cells(again)) judged(routeMatrix, testCase, again, seen);
+  const results = duplicateChats.cells(again).map((testCase) => judged(duplicateChats, testCase, again, seen));
   expect(results.map(({ code }) => code)).toContain('executed-twice');
 });

@@ -1,37 +1,59 @@
 import { expect, test } from 'vitest';
-import { admin, alice, context, ops } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { privateResponses } from './check.js';
 
+const checks = [privateResponses];
 const kept = '-/-/-/balancer/kept';
 const concurrent = '-/-/-/balancer/concurrent';
 
-goesRed('private-responses', [
+const isListing = ({ path }: HttpRequest): boolean => path !== '/';
+const atBalancer =
+  (isChosen: (request: HttpRequest) => boolean): Where =>
+  (request) =>
+    request.kind === 'http' && request.to.kind === 'balancer' && isChosen(request);
+/** What the owner reads there. */
+const LISTING = answered(200, { chat: { model_name: 'chat', models: [] } });
+const NO_TOKEN = answered(401, { error: 'Missing or invalid Authorization header.' });
+
+goesRed(privateResponses, [
   {
     fault: 'the balancer keeps responses whoever asks',
+    record: 'balancer-keeps-responses',
     cell: kept,
     code: 'misdelivered',
-    data: { owner: 'ops', readers: ['a client without a token', 'alice'], misdelivered: 2, of: 2 },
+    data: { owner: 'riperiso', readers: ['a client without a token', 'celoxidi'], misdelivered: 2, of: 2 },
     stillGreen: [concurrent],
-    inject: (w) => (w.kept = new Map()),
   },
   {
-    fault: 'the balancer mixes up responses',
+    fault: 'the balancer mixes up responses to requests that are sent at once',
     cell: concurrent,
     code: 'misdelivered',
-    inject: (w) => (w.mixesEvery = 3),
+    stillGreen: [kept],
+    edits: [
+      instead(http({ path: '/api/rotations', identity: 'ops' }), LISTING),
+      instead(({ factors }) => factors.entry === 'direct', NO_TOKEN),
+      instead(
+        atBalancer(({ path, bearer, inTurn }) => path.startsWith('/api/rotations') && bearer.kind === 'none' && inTurn === undefined),
+        LISTING,
+      ),
+    ],
   },
   {
-    fault: 'authentication is off on one node',
+    fault: 'authentication is off on one node, which serves the listings',
     cell: kept,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
-    inject: (w) => (w.node('n2').authOff = true),
+    edits: [
+      instead(({ factors }) => factors.entry === 'direct', NO_TOKEN),
+      instead(http({ node: 'aisbf-2' }), LISTING),
+      instead(atBalancer(isListing), LISTING),
+    ],
   },
   {
     fault: 'nobody responds',
@@ -39,43 +61,38 @@ goesRed('private-responses', [
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-accepted' },
-    inject: (w) => (w.balancerDown = true),
+    edits: [instead(http({ balancer: true }), unanswered('refused'))],
   },
 ]);
 
 test('nodes are asked only where the balancer let somebody read', () => {
-  const { asked: sent, verdicts } = play(context(), new World(['n1', 'n2', 'n3']), [privateResponses]);
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(['pass', 'pass']);
+  const { sent, results } = rerun({ checks });
+  expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass']);
   expect(sent.every((request) => request.kind === 'http' && request.to.kind === 'balancer')).toBe(true);
 });
 
-/** A balancer that refuses some requests itself, with a page of its own. */
-const closing = (isRefused: (request: HttpRequest) => boolean, status = 403): World => {
-  const world = new World(['n1', 'n2', 'n3']);
-  const page = answered(status, '<h1>Forbidden</h1>', { headers: { 'content-type': 'text/html', server: 'nginx' } });
-  world.balancerSays = (request) => (isRefused(request) ? page : undefined);
-  return world;
-};
-const isListing = ({ path }: HttpRequest): boolean => path !== '/';
+/** The balancer refuses some requests itself, with a page of its own. */
+const closing = (isRefused: (request: HttpRequest) => boolean, status = 403): Edit =>
+  instead(atBalancer(isRefused), answered(status, '<h1>Forbidden</h1>', { headers: { 'content-type': 'text/html', server: 'nginx' } }));
 
 test('listings that the balancer closes to everybody are no gap', () => {
-  const { verdicts } = play(context(), closing(isListing), [privateResponses]);
+  const { results } = rerun({ checks, edits: [closing(isListing)] });
   for (const testCase of [kept, concurrent])
-    expect(verdicts.get(`private-responses/${testCase}`)).toMatchObject({ status: 'not-applicable', data: { because: 'not-exposed' } });
+    expect(results.get(`private-responses/${testCase}`)).toMatchObject({ status: 'not-applicable', data: { because: 'not-exposed' } });
 });
 
 test.each([
   ['that fail', closing(isListing, 502)],
   ['that only some clients are refused', closing((request) => isListing(request) && request.bearer.kind === 'identity')],
-])('listings %s prove nothing', (_, world) => {
-  const { verdicts } = play(context(), world, [privateResponses]);
-  expect(verdicts.get(`private-responses/${kept}`)).toMatchObject({ status: 'unknown', data: { because: 'not-accepted' } });
+])('listings %s prove nothing', (_, edit) => {
+  const { results } = rerun({ checks, edits: [edit] });
+  expect(results.get(`private-responses/${kept}`)).toMatchObject({ status: 'unknown', data: { because: 'not-accepted' } });
 });
 
 test('no listing of a plain user is read', () => {
-  const { harness: _, ...plain } = alice;
-  const { asked: sent } = play(context({ identities: [ops, admin, plain] }), new World(['n1', 'n2', 'n3']), [privateResponses]);
+  const identities = healthy().started.cluster.identities.filter(({ harness }) => harness !== true);
+  const { sent } = rerun({ checks, cluster: { identities } });
   expect(sent.some((request) => request.kind === 'http' && request.path.startsWith('/api/u/'))).toBe(false);
-  const { verdicts } = play(context({ identities: [plain] }), new World(['n1', 'n2', 'n3']), [privateResponses]);
-  expect(verdicts.get(`private-responses/${kept}`)).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
+  const { results } = rerun({ checks, cluster: { identities: identities.filter(({ id }) => id === 'alice') } });
+  expect(results.get(`private-responses/${kept}`)).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
 });

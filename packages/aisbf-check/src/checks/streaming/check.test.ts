@@ -1,148 +1,140 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import { checkById } from '../registry.js';
+import { type Edit, http, instead, patched, type Where } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { type Rerun, rerun } from '../../../testing/stored/rerun.js';
+import { unnamed } from '../../../testing/stored/upstream-names.js';
+import { streaming } from './check.js';
 
-const isStream = (body: unknown): boolean => typeof body === 'object' && body !== null && 'stream' in body;
+const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const direct = (node: string): string => `${node}/ops/direct-beta/direct/-`;
+const BALANCER = '-/ops/direct-beta/balancer/-';
 
-goesRed('streaming', [
+const isStream: Where = (request) => request.kind === 'http' && request.chat?.stream === true;
+/** Directly, or through the balancer. */
+const streamsOf =
+  (node: string): Where =>
+  (request, one) =>
+    isStream(request, one) && (http({ node })(request, one) || http({ balancer: node })(request, one));
+
+/** The streams of aisbf-3 have other events. */
+const withEvents = (change: (events: readonly string[]) => readonly string[]): readonly Edit[] => [
+  patched(streamsOf('aisbf-3'), ({ body }) => ({ body: `${change(body.trim().split('\n\n')).join('\n\n')}\n\n` })),
+];
+const isLastChunk = (event: string): boolean => event.includes('"stop"');
+
+/** These streams come in five pieces, so many milliseconds apart. */
+const apart = (where: Where, gapMs: number): Edit => patched(where, () => ({ arrivalsMs: [0, 1, 2, 3, 4].map((nth) => 20 + nth * gapMs) }));
+
+const garbage = (defect: string) => ({ cell: direct('aisbf-3'), code: 'garbage', data: { defects: [defect] } });
+
+goesRed(streaming, [
   {
     fault: 'the balancer holds streams back',
-    cell: '-/ops/direct-beta/balancer/-',
+    record: 'balancer-buffers-streams',
+    cell: '-/riperiso/muwemutu/balancer/-',
     code: 'buffered',
-    data: { provider: 'beta', tries: 3, spreadMs: 0, elsewhereMs: 200 },
-    stillGreen: ['n1/ops/direct-beta/direct/-', 'n3/ops/direct-beta/direct/-'],
-    inject: (w) => (w.holdsStreams = true),
+    data: { provider: 'beta', tries: 3, spreadMs: 0, elsewhereMs: 278 },
+    stillGreen: ['lodibadi/riperiso/muwemutu/direct/-', 'wenajece/riperiso/muwemutu/direct/-'],
   },
   {
     fault: 'the balancer holds streams back and does not say who served',
-    cell: '-/ops/direct-beta/balancer/-',
+    cell: BALANCER,
     code: 'buffered',
     cluster: { entry: { url: 'http://balancer' } },
-    inject: (w) => Object.assign(w, { holdsStreams: true, withHeader: false }),
+    edits: [apart(isStream, 50), apart(http({ balancer: true }), 0), unnamed],
   },
   {
     fault: 'one node holds streams back',
-    cell: 'n2/ops/direct-beta/direct/-',
+    record: 'node-buffers-streams@aisbf-2',
+    cell: 'guwebalo/xivakifo/hacecece/direct/-',
     code: 'buffered',
-    stillGreen: ['n1/ops/direct-beta/direct/-', '-/ops/direct-beta/balancer/-'],
-    inject: (w) => (w.node('n2').holdsStreams = true),
+    stillGreen: ['lokiguha/xivakifo/hacecece/direct/-', '-/xivakifo/hacecece/balancer/-'],
   },
   {
     fault: 'streams of a node lack the terminator',
-    cell: 'n3/ops/direct-beta/direct/-',
-    code: 'garbage',
-    data: { defects: ['no-terminator'] },
-    stillGreen: ['n1/ops/direct-beta/direct/-'],
-    inject: (w) => (w.node('n3').streamLines = (lines) => lines.slice(0, -1)),
+    ...garbage('no-terminator'),
+    stillGreen: [direct('aisbf-1')],
+    edits: withEvents((events) => events.slice(0, -1)),
   },
   {
     fault: 'streams of a node lack their last chunk',
-    cell: 'n3/ops/direct-beta/direct/-',
-    code: 'garbage',
-    data: { defects: ['no-last-chunk'] },
-    inject: (w) => (w.node('n3').streamLines = (lines) => lines.filter((line) => !line.includes('"stop"'))),
+    ...garbage('no-last-chunk'),
+    edits: withEvents((events) => events.filter((event) => !isLastChunk(event))),
   },
   {
     fault: 'chunks come out of order',
-    cell: 'n3/ops/direct-beta/direct/-',
-    code: 'garbage',
-    data: { defects: ['goes-on-after-its-end'] },
-    inject: (w) => (w.node('n3').streamLines = (lines) => [...lines.slice(0, 2), lines[3] ?? '', lines[2] ?? '', '[DONE]']),
+    ...garbage('goes-on-after-its-end'),
+    edits: withEvents((events) => [...events.filter(isLastChunk), ...events.filter((event) => !isLastChunk(event))]),
   },
   {
     fault: 'chunks of another completion are mixed in',
-    cell: 'n3/ops/direct-beta/direct/-',
-    code: 'garbage',
-    data: { defects: ['several-completions'] },
-    inject: (w) =>
-      (w.node('n3').streamLines = (lines) => lines.map((line, index) => (index === 1 ? line.replace(/c-\d+/, 'c-other') : line))),
+    ...garbage('several-completions'),
+    edits: withEvents((events) => events.map((event, at) => (at === 1 ? event.replace('chatcmpl-', 'chatcmpl-other-') : event))),
   },
   {
     fault: 'a node answers streams with a page, chats well',
-    cell: 'n3/ops/direct-beta/direct/-',
+    cell: direct('aisbf-3'),
     code: 'garbage',
-    stillGreen: ['n1/ops/direct-beta/direct/-'],
-    inject: (w) => (w.node('n3').override = ({ body }) => (isStream(body) ? answered(200, '<html>') : undefined)),
+    stillGreen: [direct('aisbf-1')],
+    edits: [instead(streamsOf('aisbf-3'), answered(200, '<html>'))],
   },
   {
     fault: 'streams break off through one node, chats do not',
-    cell: 'n3/ops/direct-beta/direct/-',
+    cell: direct('aisbf-3'),
     code: 'no-answer',
-    inject: (w) => (w.node('n3').override = ({ body }) => (isStream(body) ? unanswered('refused') : undefined)),
+    edits: [instead(streamsOf('aisbf-3'), unanswered('refused'))],
   },
   {
     fault: 'directly streams come at once as well',
-    cell: '-/ops/direct-beta/balancer/-',
+    cell: BALANCER,
     status: 'not-applicable',
     code: 'not-declared',
     data: { because: 'one-piece' },
-    stillGreen: ['n1/ops/direct-beta/direct/-'],
-    inject: (w) =>
-      Object.assign(w, { nodes: Object.fromEntries(Object.entries(w.nodes).map(([id, node]) => [id, { ...node, holdsStreams: true }])) }),
+    stillGreen: [direct('aisbf-1')],
+    edits: [patched(isStream, () => ({ arrivalsMs: [200] }))],
   },
   {
     fault: 'a node does not answer',
-    cell: 'n3/ops/direct-beta/direct/-',
+    record: 'node-down@aisbf-2',
+    cell: 'guwebalo/xivakifo/hacecece/direct/-',
     status: 'not-evaluated',
     code: 'need-missing',
-    stillGreen: ['n1/ops/direct-beta/direct/-'],
-    inject: (w) => (w.node('n3').down = true),
+    stillGreen: ['lokiguha/xivakifo/hacecece/direct/-'],
   },
   {
     fault: 'the release harms a provider that is streamed to',
-    cell: 'n1/ops/direct-alpha/direct/-',
+    cell: 'aisbf-1/ops/direct-alpha/direct/-',
     status: 'not-applicable',
     code: 'not-declared',
-    inject: () => undefined,
   },
 ]);
+
+const failuresIn = ({ results }: Rerun) => [...results].filter(([, { status }]) => status === 'fail');
 
 test.each([
   ['of a provider that answers at once', [0, 0, 0.25]],
   ['of which one was seen by an observer that stalled', [15, 12, 200]],
 ])('streams %s are held by nobody', (_what, gaps) => {
-  const world = new World(['n1', 'n2', 'n3']);
-  for (const [nth, gap] of gaps.entries()) world.node(`n${nth + 1}`).streamGapMs = gap;
-  const { verdicts } = play(
-    context(),
-    world,
-    [checkById('streaming')].flatMap((check) => check ?? []),
-  );
-  const failed = [...verdicts].filter(([, { status }]) => status === 'fail');
-  expect(failed).toEqual([]);
-  expect(verdicts.get('streaming/n2/ops/direct-beta/direct/-')).toMatchObject({ status: 'pass' });
+  const run = rerun({ checks: [streaming], edits: gaps.map((gap, nth) => apart(streamsOf(`aisbf-${nth + 1}`), gap)) });
+  expect(failuresIn(run)).toEqual([]);
+  expect(run.results.get(`streaming/${direct('aisbf-2')}`)).toMatchObject({ status: 'pass' });
 });
 
 test('one stream that came over time does not accuse the nodes whose streams came at once: it is requested again', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  for (const node of Object.values(world.nodes)) node.streamGapMs = 0;
-  let pieces = 0;
-  Object.defineProperty(world.node('n3'), 'streamGapMs', { get: () => (pieces++ < 5 ? 50 : 0) });
-  const { verdicts, asked: sent } = play(
-    context(),
-    world,
-    [checkById('streaming')].flatMap((check) => check ?? []),
-  );
-  expect([...verdicts].filter(([, { status }]) => status === 'fail')).toEqual([]);
-  const streams = sent.filter((one) => one.kind === 'http' && one.chat?.stream === true && one.factors.node === 'n3');
-  expect(streams).toHaveLength(3);
+  let streams = 0;
+  const isFirstOfThird: Where = (request, one) => streamsOf('aisbf-3')(request, one) && streams++ === 0;
+  const run = rerun({ checks: [streaming], edits: [apart(isStream, 0), apart(isFirstOfThird, 50)] });
+  expect(failuresIn(run)).toEqual([]);
+  expect(run.sent.filter((one) => one.kind === 'http' && one.chat?.stream === true && one.factors.node === 'aisbf-3')).toHaveLength(3);
 });
 
 test('what harms a provider is not streamed to, and a direct chat comes before every stream', () => {
-  const ctx = context();
-  const { asked: sent } = play(
-    ctx,
-    new World(['n1', 'n2', 'n3']),
-    [checkById('streaming')].flatMap((check) => check ?? []),
-  );
+  const { sent } = rerun({ checks: [streaming], edits: [apart(isStream, 50)] });
   const chats = sent.flatMap((request) => (request.kind === 'http' && request.chat !== undefined ? [request] : []));
   const streams = chats.filter(({ chat }) => chat?.stream === true);
   expect(streams.map(({ factors }) => factors.provider)).toEqual(['beta', 'beta', 'beta', 'beta']);
-  for (const node of ['n1', 'n2', 'n3']) {
+  for (const node of NODES) {
     const own = chats.filter(({ factors }) => factors.node === node && factors.provider === 'beta');
     expect(own.map(({ chat }) => chat?.stream ?? false)).toEqual([false, true]);
   }
