@@ -1,27 +1,31 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { refusedStatement } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { refusedStatement, unanswered, unknownColumn } from '../../../testing/checks/outcomes.js';
+import { instead, sql } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import { keepingRows } from '../../../testing/stored/store-responses.js';
 import { migrationLevel } from './check.js';
 
-goesRed('migration-level', [
+const COLUMNS = sql(/information_schema\.columns/);
+/** The statement that tells a missing column from one that the account may not see. */
+const CONTROL = sql(/LIMIT 0$/);
+const tierNotShown = keepingRows(COLUMNS, ({ t, c }) => `${t}.${c}` !== 'users.tier_id');
+
+goesRed(migrationLevel, [
   {
     fault: 'a column is missing',
-    cell: '-/-/-/-/users',
+    record: 'migration-behind',
+    cell: '-/-/-/-/provider_manual_disabled',
     code: 'schema-incomplete',
-    data: { table: 'users', missing: { users: ['tier_id'] } },
+    data: { table: 'provider_manual_disabled', missing: { provider_manual_disabled: ['user_id'] } },
     stillGreen: ['-/-/-/-/user_api_tokens'],
-    inject: (w) => (w.missingColumns = ['users.tier_id']),
   },
   {
     fault: 'a table is missing',
     cell: '-/-/-/-/user_rotations',
     code: 'schema-incomplete',
     stillGreen: ['-/-/-/-/users'],
-    inject: (w) =>
-      (w.missingColumns = ['id', 'user_id', 'rotation_id', 'config', 'created_at', 'updated_at'].map((c) => `user_rotations.${c}`)),
+    edits: [keepingRows(COLUMNS, ({ t }) => t !== 'user_rotations'), instead(CONTROL, unknownColumn)],
   },
   {
     fault: 'a table that the account may not look into',
@@ -29,32 +33,23 @@ goesRed('migration-level', [
     status: 'unknown',
     code: 'store-access',
     stillGreen: ['-/-/-/-/user_api_tokens'],
-    inject: (w) => {
-      w.missingColumns = ['users.tier_id'];
-      w.hiddenTables = ['users'];
-    },
+    edits: [tierNotShown, instead(CONTROL, unanswered('store-denied'))],
   },
   {
     fault: 'the server refuses to say whether a column is missing',
     cell: '-/-/-/-/users',
     status: 'unknown',
     code: 'query-failed',
-    inject: (w) => {
-      w.missingColumns = ['users.tier_id'];
-      w.saysOfSql = ({ sql }) => (sql.endsWith('LIMIT 0') ? refusedStatement : undefined);
-    },
+    edits: [tierNotShown, instead(CONTROL, refusedStatement)],
   },
-  { fault: 'no answer', cell: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable', inject: (w) => (w.mysqlDown = true) },
+  { fault: 'no answer', record: 'mysql-down', cell: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 test('a fingerprint tells two levels apart, and the schema is read once', () => {
-  const fingerprints = [[], ['users.tier_id']].map((missing) => {
-    const world = new World(['n1']);
-    world.missingColumns = missing;
-    const { verdicts, asked: sent } = play(context(), world, [migrationLevel]);
-    expect(sent.length).toBe(1 + missing.length);
-    return verdicts.get('migration-level/-/-/-/-/users')?.data['fingerprint'];
-  });
-  expect(fingerprints[0]).toMatch(/^[0-9a-f]{12}$/);
+  const whole = rerun({ checks: [migrationLevel] });
+  const behind = rerun({ checks: [migrationLevel], edits: [tierNotShown, instead(CONTROL, unknownColumn)] });
+  expect([whole.sent.length, behind.sent.length]).toEqual([1, 2]);
+  const fingerprints = [whole, behind].map(({ results }) => results.get('migration-level/-/-/-/-/users')?.data['fingerprint']);
+  for (const fingerprint of fingerprints) expect(fingerprint).toMatch(/^[0-9a-f]{12}$/);
   expect(fingerprints[0]).not.toBe(fingerprints[1]);
 });

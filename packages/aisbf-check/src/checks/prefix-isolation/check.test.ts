@@ -1,69 +1,99 @@
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { expect, test } from 'vitest';
+import { unanswered } from '../../../testing/checks/outcomes.js';
+import { instead, type Where } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import { rewritten } from '../../../testing/stored/store-responses.js';
+import type { Outcome, RedisResponse } from '../../model/observation.js';
+import { prefixIsolation } from './check.js';
 
-goesRed('prefix-isolation', [
+const STRAYS = '-/-/-/-/strays';
+const STAGING = '-/-/-/-/staging';
+
+const redis =
+  (name: string): Where =>
+  (request) =>
+    request.kind === 'redis' && request.op.name === name;
+const told = (response: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...response } });
+
+/** The response of the neighbour is under none of the keys that are looked up. */
+const notWhereExpected = rewritten(
+  ({ kind }) => kind === 'bracket',
+  (response) =>
+    response.kind === 'bracket'
+      ? { ...response, after: response.after.map((read) => ({ ...read, outcome: told({ ttl: -2 }), satisfied: false })) }
+      : undefined,
+);
+
+goesRed(prefixIsolation, [
   {
     fault: 'declared overlap',
     cell: '-/-/-/-/declared',
     code: 'prefixes-overlap',
-    data: { environment: 'staging', ours: 'prod:', theirs: 'prod:x:' },
-    cluster: { neighbours: [{ name: 'staging', cachePrefix: 'prod:x:' }] },
-    inject: () => {},
+    data: { environment: 'staging', ours: 'aisbf:prod:', theirs: 'aisbf:prod:x:' },
+    cluster: { neighbours: [{ name: 'staging', cachePrefix: 'aisbf:prod:x:' }] },
   },
   {
     fault: 'shared prefix',
-    cell: '-/-/-/-/staging',
+    record: 'shared-prefix@staging',
+    cell: STAGING,
     code: 'writes-into-ours',
-    data: { environment: 'staging', prefix: 'prod:r:' },
-    inject: (w) => (w.staging.prefix = 'prod:r:'),
+    data: { environment: 'staging', prefix: 'aisbf:prod:response:' },
   },
   {
     fault: 'neighbour elsewhere',
-    cell: '-/-/-/-/staging',
+    cell: STAGING,
     status: 'unknown',
     code: 'inconclusive',
-    data: { because: 'elsewhere' },
-    inject: (w) => (w.staging.prefix = 'third:'),
+    data: { because: 'elsewhere', foundUnder: ['third:'] },
+    edits: [notWhereExpected, instead(redis('scan'), told({ keys: ['third:endpoint:http://alpha.internal|model:chat-model'] }))],
   },
   {
     fault: 'neighbour down',
-    cell: '-/-/-/-/staging',
+    cell: STAGING,
     status: 'unknown',
     code: 'inconclusive',
-    inject: (w) => (w.staging.down = true),
+    data: { because: 'neighbour' },
+    edits: [instead((request) => request.kind === 'http' && request.to.kind === 'neighbour', unanswered('refused'))],
   },
   {
     fault: 'strays',
-    cell: '-/-/-/-/strays',
+    cell: STRAYS,
     code: 'stray-keys',
     data: { prefixes: { 'old:aisbf:': 2 }, isDefault: false },
-    inject: (w) => (w.extraKeys = ['old:aisbf:provider_disabled:x', 'old:aisbf:provider_disabled:y', 'shop:cart:1']),
+    edits: [instead(redis('count-by-prefix'), told({ counts: { 'aisbf:prod:': 5, 'old:aisbf:': 2 }, others: 1 }))],
   },
   {
     fault: 'more keys of another application than are counted',
-    cell: '-/-/-/-/strays',
+    cell: STRAYS,
     status: 'not-evaluated',
     code: 'need-missing',
     data: { because: 'sweep-truncated', declare: 'limits.maxScannedKeys' },
-    inject: (w) => {
-      w.extraKeys = ['shop:cart:1', 'shop:cart:2'];
-      w.moreKeys = true;
-    },
+    edits: [instead(redis('count-by-prefix'), told({ counts: { 'aisbf:prod:': 0 }, others: 2, truncated: true }))],
   },
   {
     fault: 'strays under the default, written by our chats',
-    cell: '-/-/-/-/strays',
+    record: 'default-response-prefix',
+    cell: STRAYS,
     code: 'stray-keys',
     data: { isDefault: true, default: 'aisbf:response:' },
-    inject: (w) =>
-      Object.values(w.nodes).forEach((node) => {
-        node.prefix = 'aisbf:response:';
-      }),
   },
   {
     fault: 'another environment below the first segment',
-    cell: '-/-/-/-/strays',
+    record: 'healthy-other-env-keys',
+    cell: STRAYS,
     code: 'stray-keys',
     data: { isDefault: false },
-    inject: (w) => (w.extraKeys = ['aisbf:dev:1']),
   },
 ]);
+
+test("a sweep counts keys of nodes under any prefix, and not another application's", () => {
+  const keys = ['old:aisbf:provider_disabled:x', 'aisbf:dev:1', 'shop:cart:1'];
+  const counted = rerun({ checks: [prefixIsolation] }).sent.flatMap((request) => {
+    if (request.kind !== 'redis' || request.op.name !== 'count-by-prefix') return [];
+    const like = new RegExp(request.op.like ?? '');
+    return [keys.filter((key) => like.test(key))];
+  });
+  // One sweep before the chats, and one after them.
+  expect(counted).toEqual([keys.slice(0, 2), keys.slice(0, 2)]);
+});

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { Responses } from '../../../testing/checks/play.js';
-import type { StoreWatch } from '../../model/observation.js';
+import type { Observation, StoreWatch } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { Responses } from '../core/judging.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { chatTimes, compare, lateReplies } from './late.js';
 
@@ -14,6 +15,22 @@ const chat = (nth: number) => ({
   effect: 'spends' as const,
   chat: { kind: 'direct' as const, providers: ['a'] },
 });
+
+/** Requests that got a 200: when each was sent, and how long it took. */
+function responses(...times: readonly (readonly [question: HttpRequest, atMs: number, durationMs: number])[]): Responses {
+  const all = times.map(
+    ([question, atMs, durationMs]): Observation => ({
+      question,
+      outcome: answered(200, {}),
+      attempt: 1,
+      round: 1,
+      at: new Date(atMs).toISOString(),
+      atMs,
+      durationMs,
+    }),
+  );
+  return { get: (key) => all.find(({ question }) => question.key === key), all: () => all };
+}
 
 const watch = (late: StoreWatch['late']): StoreWatch => ({
   forMs: 9_000,
@@ -36,24 +53,19 @@ test('a reply is late by what it took beyond the time for which this process was
 });
 
 test('it counts where a node was asked and answered meanwhile, and not where that took as long', () => {
-  const seen = new Responses();
-  seen.put(page(1), answered(200, {}), 8, 1200);
-  seen.put(page(2), answered(200, {}), 600, 3050);
+  const seen = responses([page(1), 1200, 8], [page(2), 3050, 600]);
   const late = [1000, 3000, 5000].map((fromMs) => ({ fromMs, toMs: fromMs + 700 }));
   expect(compare(late, seen)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
 });
 
 test('a chat that completes meanwhile needed no Redis that is late: the link from here is', () => {
-  const seen = new Responses();
-  seen.put(chat(1), answered(200, {}), 90, 1200);
+  const seen = responses([chat(1), 1200, 90]);
   const late = [{ fromMs: 1000, toMs: 1700 }];
   expect(compare(late, seen).refuted).toEqual(late);
 });
 
 test('chats that met a late reply are compared with all others', () => {
-  const seen = new Responses();
-  seen.put(chat(1), answered(200, {}), 750, 1100);
-  seen.put(chat(2), answered(200, {}), 40, 2500);
+  const seen = responses([chat(1), 1100, 750], [chat(2), 2500, 40]);
   expect(chatTimes([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
   expect(chatTimes([], seen)).toBeUndefined();
 });

@@ -1,38 +1,60 @@
 import { expect, test } from 'vitest';
-import { alice, baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { judged } from '../../../testing/checks/judged.js';
+import { baseCluster, context } from '../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { type Edit, instead, type Where } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import { returning, rewritten } from '../../../testing/stored/store-responses.js';
 import type { Outcome } from '../../model/observation.js';
 import { revocation } from './check.js';
 
-/** A statement that met so many rows. */
-const answeredRows = (affected: number): Outcome => ({ kind: 'answered', answer: { kind: 'sql', rows: [], affected } });
+const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const cellOf = (node: string): string => `${node}/-/-/-/-`;
+const N = cellOf('aisbf-3');
+const others = ['aisbf-1', 'aisbf-2'].map(cellOf);
+/** The nodes beside `xilokimu` in the records that have it. */
+const besideXilokimu = ['lokiguha', 'guwebalo'].map(cellOf);
 
-const N = 'n3/-/-/-/-';
-const others = ['n1/-/-/-/-', 'n2/-/-/-/-'];
+const KNOWN = answered(403, { error: 'User tokens cannot access global endpoints.' });
+const isSeries: Where = ({ kind }) => kind === 'convergence';
 
-goesRed('revocation', [
-  ...['n1', 'n2', 'n3'].map((odd) => ({
-    fault: `${odd} keeps tokens that it once found`,
-    cell: `${odd}/-/-/-/-`,
-    code: 'change-not-seen' as const,
+/** The node does not show that change: this is its last response, so long after the change. */
+const missing = (node: string, change: string, last: Outcome, lastMs = 5000): readonly Edit[] => [
+  instead(({ key, factors }) => factors.node === node && key.endsWith(` ${change}`), last),
+  rewritten(isSeries, (response) => {
+    if (response.kind !== 'convergence') return undefined;
+    const changes = response.changes.map((one) =>
+      one.name === change ? { ...one, watched: [...one.watched.filter((other) => other.node !== node), { node, asked: 2, lastMs }] } : one,
+    );
+    return { ...response, changes };
+  }),
+];
+
+goesRed(revocation, [
+  {
+    fault: 'it keeps tokens that it once found',
+    record: 'node-keeps-tokens@aisbf-2',
+    cell: cellOf('guwebalo'),
+    code: 'change-not-seen',
     data: {
       change: 'switched-off',
       withinMs: 5000,
       changes: [
-        { change: 'added', shownMs: 3 },
+        { change: 'added', shownMs: 75 },
         { change: 'switched-off', shownMs: null },
         { change: 'switched-on', shownMs: null },
         { change: 'deleted', shownMs: null },
       ],
     },
-    stillGreen: ['n1', 'n2', 'n3'].filter((node) => node !== odd).map((node) => `${node}/-/-/-/-`),
-    inject: (w: World) => {
-      w.node(odd).keptTokens = new Map();
-    },
+    stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
+  },
+  ...NODES.map((odd) => ({
+    fault: 'it still knows a token that is switched off',
+    cell: cellOf(odd),
+    code: 'change-not-seen',
+    data: { change: 'switched-off' },
+    stillGreen: NODES.filter((node) => node !== odd).map(cellOf),
+    edits: missing(odd, 'switched-off', KNOWN),
   })),
   {
     fault: 'it lets go of what is switched off, not of what is deleted',
@@ -40,74 +62,82 @@ goesRed('revocation', [
     code: 'change-not-seen',
     data: { change: 'deleted' },
     stillGreen: others,
-    inject: (w) =>
-      (w.node('n3').override = (q) =>
-        q.key.endsWith(' deleted') ? answered(403, { error: 'User tokens cannot access global endpoints.' }) : undefined),
+    edits: missing('aisbf-3', 'deleted', KNOWN),
   },
   {
     fault: 'a copy of the database',
-    cell: N,
+    record: 'node-on-other-database-server@aisbf-3',
+    cell: cellOf('xilokimu'),
     code: 'change-not-seen',
     data: { change: 'added' },
-    stillGreen: others,
-    inject: (w) => (w.node('n3').db = 'clone'),
+    stillGreen: besideXilokimu,
   },
   {
     fault: 'authentication is off',
-    cell: N,
+    record: 'node-auth-off@aisbf-3',
+    cell: cellOf('xilokimu'),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'authentication-off' },
-    stillGreen: others,
-    inject: (w) => (w.node('n3').authOff = true),
+    stillGreen: besideXilokimu,
   },
-  { fault: 'down', cell: N, code: 'no-answer', data: { class: 'refused' }, stillGreen: others, inject: (w) => (w.node('n3').down = true) },
+  {
+    fault: 'down',
+    record: 'node-down@aisbf-2',
+    cell: cellOf('guwebalo'),
+    code: 'no-answer',
+    data: { class: 'refused' },
+    stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
+  },
   {
     fault: 'it dies half way',
     cell: N,
     code: 'no-answer',
     stillGreen: others,
-    inject: (w) => (w.node('n3').override = (q) => (q.key.endsWith('switched-off') ? unanswered('reset') : undefined)),
+    edits: missing('aisbf-3', 'switched-off', unanswered('reset')),
   },
   {
     fault: 'a refusal in words of its own',
     cell: N,
     code: 'garbage',
     stillGreen: others,
-    inject: (w) => (w.node('n3').override = () => answered(403, { error: 'go away' })),
+    edits: missing('aisbf-3', 'added', answered(403, { error: 'go away' })),
   },
   {
     fault: 'an error',
     cell: N,
     code: 'unexpected-status',
     data: { status: 500 },
-    inject: (w) => (w.node('n3').override = () => answered(500, 'Internal Server Error')),
+    edits: missing('aisbf-3', 'added', answered(500, 'Internal Server Error')),
   },
-  { fault: 'MySQL down', cell: N, status: 'unknown', code: 'store-unreachable', inject: (w) => (w.mysqlDown = true) },
-  { fault: 'the account may not write', cell: N, status: 'unknown', code: 'query-failed', inject: (w) => (w.writesRefused = true) },
-  {
-    fault: 'nothing may be changed',
-    cell: N,
-    status: 'not-evaluated',
-    code: 'withheld',
-    cluster: { allow: ['spends'] },
-    inject: () => undefined,
-  },
+  { fault: 'MySQL down', record: 'mysql-down', cell: cellOf('lodibadi'), status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL takes no writes', record: 'mysql-read-only', cell: cellOf('lodibadi'), status: 'unknown', code: 'query-failed' },
+  { fault: 'nothing may be changed', cell: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
+/** The statement that adds a token finds no such user. */
+const NO_USER: Outcome = {
+  kind: 'answered',
+  answer: { kind: 'convergence', changes: [{ name: 'added', made: returning([], 0), watched: [] }], problems: [] },
+};
+
 test('one token serves all nodes, leaves nothing behind, and a user that is not there is passed over for the next', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  const before = world.databases['prod']?.length;
-  const nobody = { ...alice, id: 'nobody', username: 'nobody' };
-  const { asked: sent, verdicts } = play(context({ identities: [nobody, { ...alice, harness: false }] }), world, [revocation]);
+  const edits = [instead(({ key }) => key.includes('the life of a token of probe'), NO_USER)];
+  const { sent, results } = rerun({ checks: [revocation], edits });
   expect(sent.map(({ kind }) => kind)).toEqual(['convergence', 'convergence']);
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
-  expect(world.databases['prod']).toHaveLength(before ?? 0);
+  expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
+  for (const { changes, teardown } of sent.filter((request) => request.kind === 'convergence')) {
+    const added = changes[0]?.make;
+    const description = added?.kind === 'sql' ? added.params[1] : undefined;
+    expect(teardown).toMatchObject([
+      { sql: expect.stringMatching(/^DELETE FROM user_api_tokens /), params: expect.arrayContaining([description]) },
+    ]);
+  }
 });
 
 test('no user at all in the database is a missing need', () => {
-  const { verdicts } = play(context({ identities: [{ ...alice, username: 'nobody' }] }), new World(['n1', 'n2', 'n3']), [revocation]);
-  expect(verdicts.get(`revocation/${N}`)).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
+  const { results } = rerun({ checks: [revocation], edits: [instead(isSeries, NO_USER)] });
+  expect(results.get(`revocation/${N}`)).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
 });
 
 test('production is left alone unless the cluster file says otherwise; labs and staging are not', () => {
@@ -127,22 +157,8 @@ test('without an account that writes, or a user, it has no subject', () => {
 });
 
 test('a node that was not waited for, since the run was interrupted, is not accused', () => {
-  const { seen, asked: sent } = play(context(), new World(['n1', 'n2', 'n3']), [revocation]);
-  const series = sent.find((request) => request.kind === 'convergence');
-  const off = series?.changes.find(({ name }) => name === 'switched-off');
-  const watcher = off?.watchers.find(({ node }) => node === 'n3');
-  const outcome = series === undefined ? undefined : seen.get(series.key)?.outcome;
-  if (series === undefined || watcher === undefined || outcome?.kind !== 'answered' || outcome.answer.kind !== 'convergence')
-    throw new Error('nothing was watched');
-  seen.put(watcher.ask, answered(403, { error: 'User tokens cannot access global endpoints.' }));
-  const judgedAfter = (lastMs: number) => {
-    const changes = [
-      ...(outcome.answer.kind === 'convergence' ? outcome.answer.changes.slice(0, 1) : []),
-      { name: 'switched-off', made: answeredRows(1), watched: [{ node: 'n3', asked: 2, lastMs }] },
-    ];
-    seen.put(series, { kind: 'answered', answer: { kind: 'convergence', changes, problems: [] } });
-    return judged(revocation, { check: 'revocation', node: 'n3' }, context(), seen);
-  };
+  const judgedAfter = (lastMs: number) =>
+    rerun({ checks: [revocation], edits: missing('aisbf-3', 'switched-off', KNOWN, lastMs) }).results.get(`revocation/${N}`);
   expect(judgedAfter(4_999)).toMatchObject({ status: 'not-evaluated', code: 'withheld', data: { because: 'interrupted' } });
   expect(judgedAfter(5_000)).toMatchObject({ status: 'fail', code: 'change-not-seen' });
 });
