@@ -1,109 +1,105 @@
 import { expect, test } from 'vitest';
 import { admin, alice, context, ops } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { http, instead, type Where } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
 import { caseId } from '../../model/case-id.js';
 import { authMatrix } from './check.js';
 
-const rows = (world: World, username: string) => (world.databases['prod'] ?? []).filter((row) => row.username === username);
+const isChatWithoutToken: Where = (request) =>
+  request.kind === 'http' && request.factors.node === 'aisbf-3' && request.method === 'POST' && request.bearer.kind === 'none';
 
-goesRed('auth-matrix', [
+goesRed(authMatrix, [
   {
     fault: 'auth off',
-    cell: 'n3/-/-/-/no-token-global',
+    record: 'node-auth-off@aisbf-3',
+    cell: 'xilokimu/-/-/-/no-token-global',
     code: 'let-in',
     data: { status: 200 },
-    stillGreen: ['n1/-/-/-/no-token-global'],
-    inject: (w) => (w.node('n3').authOff = true),
+    stillGreen: ['lokiguha/-/-/-/no-token-global'],
   },
   {
     fault: 'auth off',
-    cell: 'n3/-/-/-/wrong-token-global-chat',
+    record: 'node-auth-off@aisbf-3',
+    cell: 'xilokimu/-/-/-/wrong-token-global-chat',
     code: 'let-in',
     data: { status: 422 },
-    inject: (w) => (w.node('n3').authOff = true),
   },
   {
     fault: 'on sqlite',
-    cell: 'n3/alice/-/-/own-chat',
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/lofodilo/-/-/own-chat',
     code: 'refused',
     data: { refusal: 'unknown-token', wanted: 'let in' },
-    stillGreen: ['n1/alice/-/-/own-chat', 'n3/ops/-/-/global-chat'],
-    inject: (w) => (w.node('n3').db = 'empty'),
+    stillGreen: ['lokiguha/lofodilo/-/-/own-chat', 'guwebalo/gukifowe/-/-/global-chat'],
   },
   {
     fault: 'on sqlite, refused all the same but for another reason',
-    cell: 'n3/alice/-/-/another',
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/lofodilo/-/-/another',
     code: 'refused',
     data: { refusal: 'unknown-token', wanted: 'another-users-path' },
-    inject: (w) => (w.node('n3').db = 'empty'),
   },
   {
     fault: 'scope mcp',
-    cell: 'n1/alice/-/-/own',
+    record: 'token-scope-mcp@alice',
+    cell: 'lokiguha/lofodilo/-/-/own',
     code: 'refused',
     data: { refusal: 'scope-lacks-api' },
-    stillGreen: ['n1/alice/-/-/another', 'n1/alice/-/-/global'],
-    inject: (w) => {
-      for (const row of rows(w, 'alice')) row.scope = 'mcp';
-    },
+    stillGreen: ['lokiguha/lofodilo/-/-/another', 'lokiguha/lofodilo/-/-/global'],
   },
   {
     fault: 'a global token taken for a user',
-    cell: 'n1/ops/-/-/global',
+    cell: 'aisbf-1/ops/-/-/global',
     code: 'let-in',
     cluster: { identities: [{ ...ops, kind: 'user', username: 'ops' }, alice] },
-    inject: () => {},
   },
   {
     fault: "a user on another user's path",
-    cell: 'n2/alice/-/-/another',
+    cell: 'aisbf-2/alice/-/-/another',
     code: 'let-in',
-    stillGreen: ['n1/alice/-/-/another'],
-    inject: (w) =>
-      (w.node('n2').override = (q) =>
-        q.path === '/api/u/root1/none/models' && q.bearer.kind === 'identity'
-          ? answered(400, { detail: 'Invalid config type.' })
-          : undefined),
+    stillGreen: ['aisbf-1/alice/-/-/another'],
+    edits: [
+      instead(
+        http({ node: 'aisbf-2', identity: 'alice', path: '/api/u/probe/none/models' }),
+        answered(400, { detail: 'Invalid config type.' }),
+      ),
+    ],
   },
   {
     fault: 'a global list that differs',
-    cell: 'n2/ops/-/-/global-chat',
+    record: 'node-lacks-global-token@aisbf-1',
+    cell: 'lokilozo/riperiso/-/-/global-chat',
     code: 'refused',
     data: { refusal: 'unknown-token', kind: 'global' },
-    inject: (w) => (w.node('n2').globals = ['t-other']),
   },
   {
     fault: 'a tier',
-    cell: 'n1/alice/-/-/own-chat',
+    record: 'tier-blocks-user@probe',
+    cell: 'lodibadi/celoxidi/-/-/own-chat',
     code: 'tier-blocked',
     data: { tier: 'Free Tier' },
-    stillGreen: ['n1/alice/-/-/own', 'n1/root1/-/-/own-chat'],
-    inject: (w) => (w.tiers['alice'] = 'Free Tier'),
+    stillGreen: ['lodibadi/celoxidi/-/-/own', 'lodibadi/kirihava/-/-/own-chat'],
   },
   {
     fault: 'a bare error and no tier to show for it',
-    cell: 'n1/alice/-/-/own-chat',
+    cell: 'aisbf-1/alice/-/-/own-chat',
     code: 'internal-error',
-    inject: (w) =>
-      (w.node('n1').override = (q) =>
-        q.method === 'POST' && q.path === '/api/u/alice/chat/completions' ? answered(500, 'Internal Server Error') : undefined),
+    edits: [instead(http({ node: 'aisbf-1', path: '/api/u/alice/chat/completions' }), answered(500, 'Internal Server Error'))],
   },
   {
     fault: 'database gone under a node',
-    cell: 'n3/-/-/-/wrong-token-user',
+    record: 'mysql-down',
+    cell: 'lodibadi/-/-/-/wrong-token-user',
     code: 'unexpected-status',
     data: { status: 500, expected: 403 },
-    inject: (w) => (w.node('n3').override = (q) => (q.bearer.kind === 'wrong' ? answered(500, 'Internal Server Error') : undefined)),
   },
   {
     fault: 'a page with 200',
-    cell: 'n3/-/-/-/no-token-global-chat',
+    cell: 'aisbf-3/-/-/-/no-token-global-chat',
     code: 'garbage',
-    inject: (w) =>
-      (w.node('n3').override = (q) => (q.bearer.kind === 'none' && q.method === 'POST' ? answered(200, '<html>Login</html>') : undefined)),
+    edits: [instead(isChatWithoutToken, answered(200, '<html>Login</html>'))],
   },
 ]);
 
@@ -123,10 +119,8 @@ test("without another user's name there is no cell for another's path", () => {
 });
 
 test('nothing is spent, and what `identities` asks too is asked once', () => {
-  const ctx = context();
-  const world = new World(['n1', 'n2', 'n3']);
-  const { asked: sent, verdicts } = play(ctx, world, [authMatrix]);
-  expect(world.chats).toBe(0);
+  const { ctx, sent, results } = rerun({ checks: [authMatrix] });
+  expect(sent.some((request) => request.kind === 'http' && request.chat !== undefined)).toBe(false);
   expect(sent.every((request) => request.effect === 'read')).toBe(true);
   const acceptance = sent.filter(
     (request) =>
@@ -136,5 +130,5 @@ test('nothing is spent, and what `identities` asks too is asked once', () => {
       request.bearer.id === 'alice',
   );
   expect(acceptance.length).toBe(3);
-  expect([...verdicts.keys()].toSorted()).toEqual(authMatrix.cells(ctx).map(caseId).toSorted());
+  expect([...results.keys()].toSorted()).toEqual(authMatrix.cells(ctx).map(caseId).toSorted());
 });

@@ -1,45 +1,33 @@
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { answered } from '../../../testing/checks/outcomes.js';
+import { http, instead, sql } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { returning } from '../../../testing/stored/store-responses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { consistency } from './check.js';
 
 const item = (change: object): Partial<Cluster> => ({
   consistency: [{ id: 'mine', request: 'GET /version', as: 'ops', project: 'version', expect: 'agree', ...change }],
 });
 
-goesRed('consistency', [
+const cell = 'aisbf-1/-/-/-/mine';
+
+goesRed(consistency, [
   {
     fault: 'own item',
-    cell: 'n3/-/-/-/mine',
+    cell: 'aisbf-3/-/-/-/mine',
     code: 'differs',
     cluster: item({}),
-    stillGreen: ['n1/-/-/-/mine'],
-    inject: (w) => (w.node('n3').version = 'x'),
+    stillGreen: [cell],
+    edits: [instead(http({ node: 'aisbf-3', path: '/version' }), answered(200, { version: 'x' }))],
   },
-  {
-    fault: 'own item, other value',
-    cell: 'n1/-/-/-/mine',
-    code: 'not-as-declared',
-    cluster: item({ expect: 'equal', value: '1.0' }),
-    inject: () => {},
-  },
+  { fault: 'own item, other value', cell, code: 'not-as-declared', cluster: item({ expect: 'equal', value: '1.0' }) },
   {
     fault: 'own item, other rows',
-    cell: 'n1/-/-/-/mine',
+    cell,
     code: 'not-as-declared',
     cluster: item({ expect: 'rows', sql: 'SELECT name FROM x' }),
-    inject: () => {},
+    edits: [instead(sql(/FROM x$/), returning([{ name: 'x' }]))],
   },
-  {
-    fault: 'own item, nothing there',
-    cell: 'n1/-/-/-/mine',
-    code: 'empty',
-    cluster: item({ project: 'nothing' }),
-    inject: () => {},
-  },
-  {
-    fault: 'own item, no projection',
-    cell: 'n1/-/-/-/mine',
-    code: 'garbage',
-    cluster: item({ project: 'sort(version)' }),
-    inject: () => {},
-  },
+  { fault: 'own item, nothing there', cell, code: 'empty', cluster: item({ project: 'nothing' }) },
+  { fault: 'own item, no projection', cell, code: 'garbage', cluster: item({ project: 'sort(version)' }) },
 ]);

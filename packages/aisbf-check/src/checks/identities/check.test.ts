@@ -1,93 +1,93 @@
-import { alice, ops } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered } from '../../../testing/checks/outcomes.js';
+import { http, instead, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { returning } from '../../../testing/stored/store-responses.js';
+import type { Cluster, Identity } from '../../cluster-file/cluster.js';
+import { identities } from './check.js';
 
-goesRed('identities', [
+/** The cluster file says that of alice. */
+const declaring = (change: (declared: Identity) => Identity): Partial<Cluster> => ({
+  identities: healthy().started.cluster.identities.map((one) => (one.id === 'alice' ? change(one) : one)),
+});
+const rowOf =
+  (identity: string): Where =>
+  ({ key }) =>
+    key.includes(`whose token ${identity} has`);
+const isHealthWithoutToken: Where = (request) =>
+  request.kind === 'http' && request.factors.node === 'aisbf-3' && request.path === '/health' && request.bearer.kind === 'none';
+
+goesRed(identities, [
   {
     fault: "the address leads to a neighbour's node",
-    cell: 'n3/-/-/-/environment',
+    record: 'node-of-staging@aisbf-2',
+    cell: 'guwebalo/-/-/-/environment',
     code: 'of-neighbour',
     data: { environment: 'staging' },
-    stillGreen: ['n1/-/-/-/environment'],
-    inject: (w) =>
-      (w.node('n3').override = ({ bearer }) =>
-        bearer.kind === 'neighbour' ? answered(200, { status: 'ok' }) : answered(403, { error: 'Invalid authentication token' })),
+    stillGreen: ['lokiguha/-/-/-/environment'],
   },
   {
     fault: 'a page with 200 to everybody',
-    cell: 'n3/-/-/-/no-token',
+    cell: 'aisbf-3/-/-/-/no-token',
     code: 'garbage',
-    inject: (w) => (w.node('n3').override = () => answered(200, '<html>Welcome</html>')),
+    edits: [instead(http({ node: 'aisbf-3' }), answered(200, '<html>Welcome</html>'))],
   },
   {
     fault: 'on sqlite',
-    cell: 'n3/alice/-/-/accepted',
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/lofodilo/-/-/accepted',
     code: 'refused',
     data: { refusal: 'unknown-token', kind: 'user', status: 403 },
-    stillGreen: ['n1/alice/-/-/accepted', 'n3/ops/-/-/accepted'],
-    inject: (w) => (w.node('n3').db = 'empty'),
+    stillGreen: ['lokiguha/lofodilo/-/-/accepted', 'guwebalo/gukifowe/-/-/accepted'],
   },
   {
     fault: 'scope mcp',
-    cell: 'n1/alice/-/-/accepted',
+    record: 'token-scope-mcp@alice',
+    cell: 'lokiguha/lofodilo/-/-/accepted',
     code: 'refused',
     data: { refusal: 'scope-lacks-api' },
-    inject: (w) =>
-      w.databases['prod']?.forEach((row) => {
-        if (row.username === 'alice') row.scope = 'mcp';
-      }),
   },
   {
     fault: 'other spelling',
-    cell: 'n1/alice/-/-/accepted',
+    record: 'username-differs@admin',
+    cell: 'lokiguha/xivakifo/-/-/accepted',
     code: 'refused',
     data: { refusal: 'another-users-path' },
-    cluster: { identities: [ops, { ...alice, username: 'Alice' }] },
-    inject: () => {},
   },
   {
     fault: 'mcp token let in',
-    cell: 'n1/alice/-/-/accepted',
+    cell: 'aisbf-1/alice/-/-/accepted',
     code: 'let-in',
-    cluster: { identities: [ops, { ...alice, scope: 'mcp' }] },
-    inject: () => {},
+    cluster: declaring((one) => ({ ...one, scope: 'mcp' })),
   },
   {
     fault: 'no username',
-    cell: 'n1/alice/-/-/accepted',
+    cell: 'aisbf-1/alice/-/-/accepted',
     status: 'not-evaluated',
     code: 'need-missing',
-    cluster: { identities: [ops, { id: 'alice', kind: 'user', token: alice.token }] },
-    inject: () => {},
+    cluster: declaring(({ id, kind, token }) => ({ id, kind, token })),
   },
   {
     fault: 'an administrator was made a plain user',
-    cell: '-/root1/-/-/row',
+    cell: '-/admin/-/-/row',
     code: 'row-differs',
-    data: { property: 'role', declared: 'admin', found: 'user', owner: 'root1' },
-    stillGreen: ['n1/root1/-/-/accepted', '-/alice/-/-/row', '-/ops/-/-/row'],
-    inject: (w) => (w.roles['root1'] = 'user'),
+    data: { property: 'role', declared: 'admin', found: 'user', owner: 'admin' },
+    stillGreen: ['aisbf-1/admin/-/-/accepted', '-/alice/-/-/row', '-/ops/-/-/row'],
+    edits: [instead(rowOf('admin'), returning([{ username: 'admin', scope: 'both', role: 'user', active: 1 }]))],
   },
   {
     fault: "the token is another user's",
-    cell: '-/alice/-/-/row',
+    record: 'tokens-exchanged@bob',
+    cell: '-/hanaguso/-/-/row',
     code: 'row-differs',
-    data: { property: 'username', declared: 'alice', found: 'root1' },
-    inject: (w) =>
-      w.databases['prod']?.forEach((row) => {
-        if (row.username === 'alice') row.username = 'root1';
-      }),
+    data: { property: 'username', declared: 'hasovape', found: 'bakinaha' },
   },
   {
     fault: 'the token may do less than is declared',
     cell: '-/alice/-/-/row',
     code: 'row-differs',
     data: { property: 'scope', declared: 'both', found: 'api' },
-    cluster: { identities: [ops, { ...alice, scope: 'both' }] },
-    inject: (w) =>
-      w.databases['prod']?.forEach((row) => {
-        if (row.username === 'alice') row.scope = 'api';
-      }),
+    edits: [instead(rowOf('alice'), returning([{ username: 'alice', scope: 'api', role: 'user', active: 1 }]))],
   },
   {
     fault: 'no such token in the database, which nodes will say',
@@ -95,37 +95,36 @@ goesRed('identities', [
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'no-row' },
-    inject: (w) => w.databases['prod']?.splice(0),
+    edits: [instead(rowOf('alice'), returning([]))],
   },
   {
     fault: 'MySQL down, which others report',
-    cell: '-/alice/-/-/row',
+    record: 'mysql-down',
+    cell: '-/vakirizo/-/-/row',
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'store' },
-    inject: (w) => (w.mysqlDown = true),
   },
   {
     fault: 'auth off',
-    cell: 'n3/-/-/-/no-token',
+    record: 'node-auth-off@aisbf-3',
+    cell: 'xilokimu/-/-/-/no-token',
     code: 'let-in',
     data: { status: 200 },
-    stillGreen: ['n1/-/-/-/no-token'],
-    inject: (w) => (w.node('n3').authOff = true),
+    stillGreen: ['lokiguha/-/-/-/no-token'],
   },
-  { fault: 'auth off', cell: 'n3/-/-/-/wrong-token', code: 'let-in', inject: (w) => (w.node('n3').authOff = true) },
+  { fault: 'auth off', record: 'node-auth-off@aisbf-3', cell: 'xilokimu/-/-/-/wrong-token', code: 'let-in' },
   {
     fault: 'database gone under a node',
-    cell: 'n3/-/-/-/wrong-token',
+    record: 'mysql-down',
+    cell: 'lodibadi/-/-/-/wrong-token',
     code: 'unexpected-status',
     data: { status: 500, expected: 403 },
-    inject: (w) => (w.node('n3').override = (q) => (q.bearer.kind === 'wrong' ? answered(500, 'Internal Server Error') : undefined)),
   },
   {
     fault: 'refused in foreign words',
-    cell: 'n3/-/-/-/no-token',
+    cell: 'aisbf-3/-/-/-/no-token',
     code: 'garbage',
-    inject: (w) =>
-      (w.node('n3').override = (q) => (q.bearer.kind === 'none' && q.path === '/health' ? answered(401, '<html>Login</html>') : undefined)),
+    edits: [instead(isHealthWithoutToken, answered(401, '<html>Login</html>'))],
   },
 ]);

@@ -1,27 +1,27 @@
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { answered } from '../../../testing/checks/outcomes.js';
+import { http, instead } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { nodeModels } from './check.js';
 
-goesRed('node-models', [
+goesRed(nodeModels, [
   {
     fault: 'nothing listed',
-    cell: 'n3/-/-/-/models',
+    cell: 'aisbf-3/-/-/-/models',
     code: 'empty',
-    inject: (w) => Object.assign(w.node('n3'), { providers: {}, rotations: {} }),
+    edits: [instead(http({ node: 'aisbf-3', path: /\/models$/ }), answered(200, { object: 'list', data: [] }))],
   },
   {
     fault: 'token refused on one node',
-    cell: 'n3/-/-/-/models-global',
+    record: 'node-lacks-global-token@aisbf-1',
+    cell: 'lokilozo/-/-/-/models-global',
     code: 'refused',
-    stillGreen: ['n3/-/-/-/models'],
-    inject: (w) => (w.node('n3').globals = []),
+    stillGreen: ['lokilozo/-/-/-/models'],
   },
   {
     fault: 'token refused everywhere',
-    cell: 'n3/-/-/-/models-global',
+    cell: 'aisbf-3/-/-/-/models-global',
     status: 'not-evaluated',
     code: 'need-missing',
-    inject: (w) =>
-      Object.values(w.nodes).forEach((node) => {
-        node.globals = [];
-      }),
+    edits: [instead(http({ identity: 'ops' }), answered(403, { error: 'Invalid authentication token' }))],
   },
 ]);

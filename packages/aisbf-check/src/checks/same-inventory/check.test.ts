@@ -1,51 +1,47 @@
-import { baseCluster } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { http, instead } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { sameInventory } from './check.js';
 
-const twoNodes = { nodes: baseCluster.nodes.slice(0, 2) };
+const twoNodes = { nodes: healthy().started.cluster.nodes.slice(0, 2) };
 
-goesRed('same-inventory', [
+goesRed(sameInventory, [
   {
     fault: 'lacks a rotation',
-    cell: 'n3/-/-/-/rotations',
+    record: 'node-lacks-rotation@aisbf-3',
+    cell: 'lodibadi/-/-/-/rotations',
     code: 'differs',
-    data: { majorityNodes: ['n1', 'n2'], nodes: ['n3'], item: 'rotations' },
-    stillGreen: ['n1/-/-/-/rotations', 'n3/-/-/-/providers'],
-    inject: (w) => (w.node('n3').rotations = {}),
+    data: { majorityNodes: ['lokilozo', 'wenajece'], nodes: ['lodibadi'], item: 'rotations' },
+    stillGreen: ['lokilozo/-/-/-/rotations', 'lodibadi/-/-/-/providers'],
   },
   {
     fault: 'other upstream',
-    cell: 'n3/-/-/-/providers',
+    record: 'node-other-upstream@aisbf-3',
+    cell: 'xilokimu/-/-/-/providers',
     code: 'differs',
-    data: { diff: ['~ alpha.endpoint: "http://alpha" -> "http://x"'] },
-    inject: (w) => (w.node('n3').providers = { ...w.node('n3').providers, alpha: { endpoint: 'http://x', type: 'ollama' } }),
+    data: { diff: ['~ alpha.endpoint: "http://alpha.internal" -> "http://gamma.internal"'] },
   },
-  {
+  ...['aisbf-1', 'aisbf-2'].map((node) => ({
     fault: 'two nodes differ',
-    cell: 'n1/-/-/-/version',
+    cell: `${node}/-/-/-/version`,
     code: 'differs-no-majority',
     cluster: twoNodes,
-    inject: (w) => (w.node('n2').version = '0.99.92'),
-  },
-  {
-    fault: 'two nodes differ',
-    cell: 'n2/-/-/-/version',
-    code: 'differs-no-majority',
-    cluster: twoNodes,
-    inject: (w) => (w.node('n2').version = '0.99.92'),
-  },
+    edits: [instead(http({ node: 'aisbf-2', path: '/version' }), answered(200, { version: '0.99.92' }))],
+  })),
   {
     fault: 'nobody else answers',
-    cell: 'n1/-/-/-/version',
+    cell: 'aisbf-1/-/-/-/version',
     status: 'unknown',
     code: 'inconclusive',
     cluster: twoNodes,
-    inject: (w) => (w.node('n2').down = true),
+    edits: [instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
   },
   {
     fault: 'down',
-    cell: 'n3/-/-/-/rotations',
+    record: 'node-down@aisbf-2',
+    cell: 'guwebalo/-/-/-/rotations',
     code: 'no-answer',
-    stillGreen: ['n1/-/-/-/rotations'],
-    inject: (w) => (w.node('n3').down = true),
+    stillGreen: ['lokiguha/-/-/-/rotations'],
   },
 ]);

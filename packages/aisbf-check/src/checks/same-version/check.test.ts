@@ -1,67 +1,61 @@
-import { expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { describe, expect, test } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { http, instead, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { contextOf, type RerunOptions, rerun } from '../../../testing/stored/rerun.js';
+import { healthyWithout } from '../../../testing/stored/undeclared.js';
 import { sameVersion } from './check.js';
 
-const cell = 'n2/-/-/-/version';
+const cell = 'aisbf-2/-/-/-/version';
+const { nodes, identities } = healthy().started.cluster;
+const version = (node: string): Where => http({ node, path: '/version' });
 
-goesRed('same-version', [
-  { fault: 'another release', cell, code: 'differs', stillGreen: ['n1/-/-/-/version'], inject: (w) => (w.node('n2').version = '0.99.92') },
+goesRed(sameVersion, [
   {
     fault: 'another release than declared',
-    cell,
+    record: 'node-other-version@aisbf-3',
+    cell: 'xilokimu/-/-/-/version',
     code: 'not-as-declared',
-    data: { value: '0.99.92', declared: '0.99.87' },
-    cluster: { release: '0.99.87' },
-    stillGreen: ['n1/-/-/-/version'],
-    inject: (w) => (w.node('n2').version = '0.99.92'),
+    data: { value: '0.99.84', declared: '0.99.87' },
+    stillGreen: ['lokiguha/-/-/-/version'],
   },
-  {
-    fault: 'all agree and none is as declared',
-    cell,
-    code: 'not-as-declared',
-    cluster: { release: '0.99.92' },
-    inject: () => {},
-  },
-  {
-    fault: 'two nodes differ',
-    cell,
-    code: 'differs-no-majority',
-    cluster: { nodes: baseCluster.nodes.slice(0, 2) },
-    inject: (w) => (w.node('n2').version = '0.99.92'),
-  },
-  {
-    fault: 'a page',
-    cell,
-    code: 'garbage',
-    inject: (w) => (w.node('n2').override = (q) => (q.path === '/version' ? answered(200, '<html>') : undefined)),
-  },
+  { fault: 'all agree and none is as declared', cell, code: 'not-as-declared', cluster: { release: '0.99.1' } },
+  { fault: 'a page', cell, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },
   {
     fault: 'no token',
     cell,
     status: 'not-evaluated',
     code: 'need-missing',
-    cluster: { identities: baseCluster.identities.filter(({ kind }) => kind === 'user') },
-    inject: () => {},
+    cluster: { identities: identities.filter(({ kind }) => kind === 'user') },
   },
 ]);
 
-test('one node alone has somebody to agree with only where a release is declared', () => {
-  const nodes = baseCluster.nodes.slice(0, 1);
-  expect(sameVersion.notApplicable(context({ nodes }))).toMatch(/two nodes/);
-  const ctx = context({ nodes, release: '0.99.87' });
-  const { verdicts } = play(ctx, new World(['n1']), [sameVersion]);
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(['pass']);
+describe('where no release is declared', () => {
+  const resultsOf = (options: RerunOptions) => rerun({ record: healthyWithout('release'), checks: [sameVersion], ...options }).results;
+  const newer = [instead(version('aisbf-2'), answered(200, { version: '0.99.999' }))];
+
+  test.each([
+    ['one of three nodes', 3, 'differs', 'ok'],
+    ['one of two nodes', 2, 'differs-no-majority', 'differs-no-majority'],
+  ])('%s has another release', (_, count, code, ofOther) => {
+    const results = resultsOf({ cluster: { nodes: nodes.slice(0, count) }, edits: newer });
+    expect(results.get(`same-version/${cell}`)).toMatchObject({ status: 'fail', code });
+    expect(results.get(`same-version/${cell}`)?.evidence.length).toBeGreaterThan(0);
+    expect(results.get('same-version/aisbf-1/-/-/-/version')?.code).toBe(ofOther);
+  });
+
+  test.each([
+    [['aisbf-1', 'aisbf-2', 'aisbf-3'], 'ok'],
+    [['aisbf-2'], 'differs'],
+  ])('without /version on %j: %s', (old, code) => {
+    const edits = old.map((node) => instead(version(node), answered(404, { detail: 'Not found' })));
+    expect(resultsOf({ edits }).get(`same-version/${cell}`)?.code).toBe(code);
+  });
 });
 
-test.each([
-  [['n1', 'n2', 'n3'], 'ok'],
-  [['n2'], 'differs'],
-])('without /version on %j: %s', (old, code) => {
-  const world = new World(['n1', 'n2', 'n3']);
-  for (const id of old) world.node(id).override = ({ path }) => (path === '/version' ? answered(404, { detail: 'Not found' }) : undefined);
-  expect(play(context(), world, [sameVersion]).verdicts.get(`same-version/${cell}`)?.code).toBe(code);
+test('one node alone has somebody to agree with only where a release is declared', () => {
+  const cluster = { nodes: nodes.slice(0, 1) };
+  expect(sameVersion.notApplicable(contextOf(healthyWithout('release'), cluster))).toMatch(/two nodes/);
+  expect([...rerun({ checks: [sameVersion], cluster }).results.values()].map(({ status }) => status)).toEqual(['pass']);
 });

@@ -1,62 +1,78 @@
 import { expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { RateLimit } from '../../cluster-file/cluster.js';
+import { alice, baseCluster, context } from '../../../testing/checks/context.js';
+import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import type { Cluster, RateLimit } from '../../cluster-file/cluster.js';
 import { spreadLimit } from './check.js';
 
 const cell = '-/-/-/-/counted';
-const declaring = (change: Partial<RateLimit>) => {
-  if (baseCluster.rateLimit === undefined) throw new Error('the cluster declares no limit');
-  return { rateLimit: { ...baseCluster.rateLimit, ...change } };
-};
-const overCluster = declaring({ counted: 'cluster' });
+const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 
-goesRed('spread-limit', [
+const declaring = (counted: RateLimit['counted']): Partial<Cluster> => ({
+  rateLimit: { requests: 10, windowSeconds: 60, counted, identity: { ...alice, id: 'limited' } },
+});
+const cluster = declaring('node');
+
+const isOfLimit: Where = (request) => request.kind === 'http' && request.bearer.kind === 'rate-limit';
+const letThrough = instead(isOfLimit, answered(400, { detail: "Invalid config type. Use 'providers', 'rotations', or 'autoselects'" }));
+
+/** After so many requests to that node, or to any, all further ones get a 429. */
+function rejectedAfter(requests: number, { node, retryAfter = 60 }: { node?: string; retryAfter?: number } = {}): Edit {
+  let sent = 0;
+  const headers = { 'content-type': 'application/json', 'retry-after': String(retryAfter) };
+  return instead(
+    (request, one) => isOfLimit(request, one) && (node === undefined || request.factors.node === node) && ++sent > requests,
+    answered(429, { error: 'Too many requests', retry_after: retryAfter }, { headers }),
+  );
+}
+
+goesRed(spreadLimit, [
   {
     fault: 'each node counts for itself where all should count together',
+    record: 'limit-counted-per-node',
     cell,
     code: 'limit-counted-otherwise',
-    data: { declared: 'cluster', counted: 'node', refused: 1, byNode: { n1: { refused: 1, of: 11 }, n2: { refused: 0, of: 4 } } },
-    cluster: overCluster,
-    inject: () => undefined,
+    data: {
+      declared: 'cluster',
+      counted: 'node',
+      refused: 1,
+      byNode: { lokiguha: { refused: 1, of: 301 }, guwebalo: { refused: 0, of: 100 } },
+    },
   },
   {
     fault: 'all nodes count together where each should count for itself',
     cell,
     code: 'limit-counted-otherwise',
     data: { declared: 'node', counted: 'cluster', refused: 4, of: 14 },
-    inject: (w) => (w.limit = { requests: 10, counted: 'cluster' }),
+    cluster,
+    edits: [letThrough, rejectedAfter(10)],
   },
-  {
-    fault: 'no limit is in force',
-    cell,
-    code: 'limit-not-in-force',
-    data: { counted: null, refused: 0 },
-    inject: (w) => (w.limit = { requests: 1000, counted: 'node' }),
-  },
+  { fault: 'no limit is in force', cell, code: 'limit-not-in-force', data: { counted: null, refused: 0 }, cluster, edits: [letThrough] },
   {
     fault: 'one node has a tighter limit',
     cell,
     code: 'limit-tighter',
-    data: { nodes: ['n2'] },
-    inject: (w) => (w.limit = { requests: 10, counted: 'node', onNode: { n2: 3 } }),
+    data: { nodes: ['aisbf-2'] },
+    cluster,
+    edits: [letThrough, rejectedAfter(3, { node: 'aisbf-2' })],
   },
   {
     fault: 'all nodes have a tighter limit',
     cell,
     code: 'limit-tighter',
-    data: { nodes: ['n1', 'n2', 'n3'] },
-    inject: (w) => (w.limit = { requests: 2, counted: 'node' }),
+    data: { nodes: NODES },
+    cluster,
+    edits: [letThrough, ...NODES.map((node) => rejectedAfter(2, { node }))],
   },
   {
     fault: 'the first node alone has a tighter limit, which its own share does not meet',
     cell,
     code: 'limit-tighter',
-    data: { nodes: ['n1'] },
-    inject: (w) => (w.limit = { requests: 10, counted: 'node', onNode: { n1: 7 } }),
+    data: { nodes: ['aisbf-1'] },
+    cluster,
+    edits: [letThrough, rejectedAfter(7, { node: 'aisbf-1' })],
   },
   {
     fault: 'the identity was used a while before',
@@ -64,13 +80,15 @@ goesRed('spread-limit', [
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'used-before' },
-    inject: (w) => Object.assign(w, { limit: { requests: 6, counted: 'cluster' }, retryAfter: 20 }),
+    cluster,
+    edits: [letThrough, rejectedAfter(6, { retryAfter: 20 })],
   },
   {
     fault: 'a node does not answer',
     cell,
     code: 'no-answer',
-    inject: (w) => (w.node('n2').down = true),
+    cluster,
+    edits: [letThrough, instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
   },
   {
     fault: 'the identity is not let in',
@@ -78,8 +96,8 @@ goesRed('spread-limit', [
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-counted', status: 403 },
-    cluster: declaring({ identity: { ...declaring({}).rateLimit.identity, username: 'somebody' } }),
-    inject: () => undefined,
+    cluster,
+    edits: [instead(isOfLimit, answered(403, { error: 'You can only access your own user-specific endpoints.' }))],
   },
   {
     fault: 'something else is answered 429',
@@ -87,16 +105,14 @@ goesRed('spread-limit', [
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'not-counted', status: 429 },
-    inject: (w) => (w.node('n2').override = () => answered(429, { error: 'Daily request limit exceeded' })),
+    cluster,
+    edits: [letThrough, instead(http({ node: 'aisbf-2' }), answered(429, { error: 'Daily request limit exceeded' }))],
   },
 ]);
 
 test('counted over the cluster as declared passes, after one more than the limit and one of every node', () => {
-  const ctx = context(overCluster);
-  const world = new World(['n1', 'n2', 'n3']);
-  world.limit = { requests: 10, counted: 'cluster' };
-  const { verdicts, asked: sent } = play(ctx, world, [spreadLimit]);
-  expect(verdicts.get(`spread-limit/${cell}`)).toMatchObject({ status: 'pass', data: { counted: 'cluster' } });
+  const { results, sent } = rerun({ checks: [spreadLimit], cluster: declaring('cluster'), edits: [letThrough, rejectedAfter(10)] });
+  expect(results.get(`spread-limit/${cell}`)).toMatchObject({ status: 'pass', data: { counted: 'cluster' } });
   expect(sent).toHaveLength(11 + 3);
 });
 
