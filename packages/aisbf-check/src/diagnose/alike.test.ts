@@ -1,113 +1,227 @@
 import { describe, expect, it } from 'vitest';
-import {
-  badCertificate,
-  cutFromBalancer,
-  cutFromDatabase,
-  fail,
-  lacksRotation,
-  leftWaiting,
-  memoryCache,
-  missedNode,
-  nodeDown,
-  nodeErrors,
-  nodeFlaps,
-  openNode,
-  otherDatabase,
-  otherPrefix,
-  providerDisabled,
-} from '../../testing/diagnose/marks.js';
-import { type Mark, names, viewOf } from '../../testing/diagnose/view-builder.js';
-import { diagnose } from './diagnose.js';
+import { answered, unanswered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosedRerun, named } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, httpOf, instead, patched, taking, type Where } from '../../testing/stored/edits.js';
+import { stored } from '../../testing/stored/records.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { Outcome } from '../model/observation.js';
+import type { HttpRequest } from '../model/probe-request.js';
 
-const n = { ...names, nodes: ['north', 'south', 'east', 'west', 'mid'] };
-const [fox = ''] = n.providers;
-const chatsOn = (node: string) => ({ check: 'route-matrix', entry: 'direct', node }) as const;
-const connectionsLost = (node: string) =>
-  fail({ check: 'node-health', node, part: 'connections' }, 'no-answer', { class: 'reset', lost: 2, of: 6 });
+/** The corpus's lab of five nodes. Its last two keep their own cache, which only `shared-cache` sees. */
+const record = stored('node-memory-cache@aisbf-3~node-memory-cache@aisbf-4');
+const { cluster } = record.started;
+const nodes = cluster.nodes.map(({ id }) => id);
+const globalToken = cluster.identities.find(({ kind }) => kind === 'global')?.id;
+/** The direct routes and one rotation. */
+const routes = cluster.routes.filter(({ model }) => /^(rotation:|\w+\/)/.test(model));
 
-/** What is wrong with a node, and how it is called. */
-const wrongs: readonly (readonly [string, (node: string) => readonly Mark[]])[] = [
-  ['node-unreachable', (node) => nodeDown(n, node)],
-  ['node-completions-fail', (node) => nodeErrors(n, node)],
-  ['node-drops-connections', (node) => [...nodeFlaps(n, node), connectionsLost(node)]],
-  ['node-slow', (node) => [fail({ ...chatsOn(node), check: 'latency' }, 'too-slow', { ms: 9000 })]],
-  ['node-rate-limits', (node) => [fail(chatsOn(node), 'rate-limited', { by: 'client' })]],
-  ['node-requests-hang', (node) => leftWaiting(n, node)],
-  ['node-authentication-disabled', (node) => openNode(n, node)],
-  ['node-on-another-database', (node) => otherDatabase(n, [node])],
-  ['node-cannot-reach-database', (node) => cutFromDatabase(n, node)],
-  ['node-uses-another-cache', (node) => memoryCache(node)],
-  ['node-uses-another-cache', (node) => otherPrefix(node)],
-  ['node-config-differs', (node) => lacksRotation(n, node)],
-  ['node-disabled-provider', (node) => providerDisabled(n, fox, [node])],
-  ['balancer-misses-node', (node) => missedNode(node)],
+const timedOut: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: 'no response' };
+const serverError = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
+
+/** Requests to one of these nodes. */
+const to =
+  (some: readonly string[], fits: (request: HttpRequest) => boolean = () => true): Where =>
+  (request) =>
+    request.kind === 'http' && request.to.kind === 'node' && some.includes(request.to.id) && fits(request);
+const servedBy =
+  (some: readonly string[]): Where =>
+  (_, one) =>
+    some.includes(httpOf(one)?.servedBy?.node ?? '');
+const isChat = ({ chat }: HttpRequest): boolean => chat !== undefined;
+const over =
+  (...providers: readonly string[]) =>
+  (request: HttpRequest) =>
+    isChat(request) && providers.includes(request.factors.provider ?? '');
+const isLookedUp = ({ bearer }: HttpRequest): boolean =>
+  bearer.kind !== 'none' && !(bearer.kind === 'identity' && bearer.id === globalToken);
+
+const badGateway = (some: readonly string[]): Edit =>
+  patched(servedBy(some), () => ({ status: 502, headers: { 'content-type': 'text/html' }, body: '<h1>502 Bad Gateway</h1>' }));
+const down = (some: readonly string[]): readonly Edit[] => [instead(to(some), unanswered('refused')), badGateway(some)];
+const late = (some: readonly string[], fits = isChat): readonly Edit[] => [taking(to(some, fits), 9000)];
+const limited = (some: readonly string[]): readonly Edit[] => [
+  instead(to(some, isChat), answered(429, { error: 'Too many requests', retry_after: 60 })),
 ];
-
-const found = (marks: readonly Mark[]) =>
-  diagnose(viewOf(marks, { names: n }), new Date('2026-05-05T12:00:00Z')).map(({ id, culprits }) => ({
-    id,
-    nodes: culprits.filter(({ factor }) => factor === 'node').map(({ level }) => level),
-  }));
-
-describe.each([1, 2, 3])('the same on %i of five nodes', (many) => {
-  const sick = n.nodes.slice(-many);
-
-  it.each(wrongs)('%s names each of them, and blames nothing else', (id, marks) => {
-    const findings = found(sick.flatMap(marks)).toSorted((a, b) => sick.indexOf(a.nodes[0] ?? '') - sick.indexOf(b.nodes[0] ?? ''));
-    expect(findings).toEqual(sick.map((node) => ({ id, nodes: [node] })));
+/** Every third new connection of each. */
+const dropping = (some: readonly string[]): readonly Edit[] =>
+  some.map((node) => {
+    let nth = 0;
+    return instead(
+      to([node], ({ fresh }) => fresh === true && nth++ % 3 === 1),
+      unanswered('reset'),
+    );
   });
 
-  it.each([
-    ['certificate-expired', () => sick.flatMap((node) => badCertificate(n, node, 'certificate-expired'))],
-    ['balancer-cannot-reach-node', () => cutFromBalancer(n, ...sick)],
-  ])('%s is one finding that names them', (id, marks) => {
-    expect(found(marks())).toEqual([{ id, nodes: sick }]);
+/** A run holds chats through the balancer back once a node has failed one. */
+const heldBack = instead(http({ balancer: true, chat: true }), { kind: 'withheld', because: 'would-trip-cooldown', detail: '' });
+
+function found(edits: readonly Edit[], more: readonly string[] = [], otherwise: Partial<Cluster> = {}) {
+  const checks = checksNamed('node-health', 'node-models', 'balancer-parity', 'route-matrix', 'latency', ...more);
+  return diagnosedRerun({ record, checks, cluster: { routes, ...otherwise }, edits: [...edits, heldBack] })
+    .findings.map(({ id, culprits }) => ({ id, nodes: culprits.filter(({ factor }) => factor === 'node').map(({ level }) => level) }))
+    .toSorted((a, b) => nodes.indexOf(a.nodes[0] ?? '') - nodes.indexOf(b.nodes[0] ?? ''));
+}
+
+/** How it is called, what those nodes respond, and the further checks that see it. */
+const wrongs: readonly (readonly [string, (sick: readonly string[]) => readonly Edit[], (readonly string[])?])[] = [
+  ['node-unreachable', down],
+  ['node-completions-fail', (sick) => [instead(to(sick, isChat), serverError)]],
+  ['node-drops-connections', dropping],
+  ['node-slow', (sick) => late(sick)],
+  ['node-rate-limits', limited],
+  [
+    'node-requests-hang',
+    (sick) => [
+      instead(
+        to(sick, (request) => isChat(request) || /(api|v1)\/models$/.test(request.path)),
+        timedOut,
+      ),
+    ],
+  ],
+  [
+    'node-authentication-disabled',
+    (sick) => [
+      instead(
+        to(sick, ({ path }) => path === '/health' || path === '/version'),
+        answered(200, { status: 'ok', version: cluster.release }),
+      ),
+      instead(
+        to(sick, ({ path }) => path.startsWith('/api/u/')),
+        answered(401, { error: 'Authentication required. Use a valid API token.' }),
+      ),
+    ],
+    ['identities'],
+  ],
+  [
+    'node-on-another-database',
+    (sick) => [instead(to(sick, isLookedUp), answered(403, { error: 'Invalid authentication token' }))],
+    ['identities', 'shared-database'],
+  ],
+  ['node-cannot-reach-database', (sick) => [instead(to(sick, isLookedUp), serverError)], ['identities', 'shared-database']],
+  ['node-disabled-provider', (sick) => [instead(to(sick, over('alpha')), answered(503, { detail: 'Provider temporarily unavailable' }))]],
+  ['balancer-misses-node', (sick) => [patched(servedBy(sick), () => ({ servedBy: { raw: 'the first', node: nodes[0] ?? '' } }))]],
+];
+
+describe.each([1, 2, 3])('the same on %i of five nodes', (many) => {
+  const sick = nodes.slice(-many);
+
+  it.for(wrongs)('%s names each of them, and blames nothing else', ([id, edits, more]) => {
+    expect(found(edits(sick), more)).toEqual(sick.map((node) => ({ id, nodes: [node] })));
+  });
+
+  it('balancer-cannot-reach-node is one finding that names them', () => {
+    expect(found([badGateway(sick)])).toEqual([{ id: 'balancer-cannot-reach-node', nodes: sick }]);
+  });
+
+  it('certificate-expired is one finding that names them', () => {
+    const handshakes = stored('node-certificate-expired@aisbf-1').observations.filter(({ question }) => question.kind === 'tls');
+    const handshake: Edit = ({ question }) => {
+      if (question.kind !== 'tls') return undefined;
+      const like = sick.includes(question.factors.node ?? '') ? 'lokilozo' : 'lodibadi';
+      const same = handshakes.find((one) => one.question.key === question.key.replace(question.factors.node ?? '', like));
+      return same && { outcome: same.outcome };
+    };
+    const edits = [
+      handshake,
+      instead(to(sick), { kind: 'unanswered', class: 'tls', message: 'certificate has expired' }),
+      badGateway(sick),
+    ];
+    const secured = cluster.nodes.map((node) => ({ ...node, url: node.url.replace('http:', 'https:') }));
+    expect(found(edits, ['tls'], { nodes: secured })).toEqual([{ id: 'certificate-expired', nodes: sick }]);
+  });
+});
+
+describe('nodes that each list another rotation', () => {
+  const foundOn = (sick: readonly string[]) =>
+    found(
+      sick.map((node) =>
+        patched(
+          to([node], ({ path }) => path === '/api/rotations'),
+          ({ body }) => ({ body: body.replaceAll('chat-quick', `only-${node}`) }),
+        ),
+      ),
+      ['same-inventory'],
+    );
+
+  it.each([1, 2])('are named, and nothing else, where they are %i of five', (many) => {
+    const sick = nodes.slice(-many);
+    expect(foundOn(sick)).toEqual(sick.map((node) => ({ id: 'node-config-differs', nodes: [node] })));
+  });
+
+  it('cannot be told from the others where they leave no majority', () => {
+    expect(foundOn(nodes.slice(-3))).toEqual([{ id: 'node-config-differs', nodes }]);
+  });
+});
+
+describe.each([
+  ['nowhere', []],
+  ['under another prefix', ['aisbf:blue:response:endpoint:x']],
+])('entries of the response cache that lie %s', (_, keys) => {
+  /** Six nodes that share their cache. */
+  const six = stored('healthy@5');
+  const completion = (id: string): string =>
+    JSON.stringify({ id, object: 'chat.completion', created: 1, model: 'm', choices: [{ message: { role: 'assistant', content: 'ok' } }] });
+
+  it.each([1, 2, 3])('on %i of six nodes name each of them, and blame nothing else', (many) => {
+    const sick = six.started.cluster.nodes.map(({ id }) => id).slice(-many);
+    const redis = (fields: object): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...fields } });
+    const absent: Edit = ({ question, outcome }) =>
+      sick.includes(question.factors.node ?? '') && outcome.kind === 'answered' && outcome.answer.kind === 'bracket'
+        ? {
+            outcome: {
+              ...outcome,
+              answer: { ...outcome.answer, after: [{ outcome: redis({ ttl: -2 }), satisfied: false, waitedMs: 2000 }] },
+            },
+          }
+        : undefined;
+    const edits = [
+      absent,
+      instead((request) => request.kind === 'redis' && request.op.name === 'scan', redis({ keys, truncated: false })),
+      // The other nodes serve each other's completion; these call the provider again.
+      patched(http({ chat: true }), (_, { question }) => {
+        const { node = '' } = question.factors;
+        return { body: completion(sick.includes(node) ? `of-${node}` : 'cached') };
+      }),
+    ];
+    const { findings } = diagnosedRerun({ record: six, checks: checksNamed('node-health', 'shared-cache'), edits });
+    expect(named(findings).toSorted()).toEqual(sick.map((node) => `node-uses-another-cache: node ${node}`));
   });
 });
 
 describe('what every node shows', () => {
+  const ids = (edits: readonly Edit[]): readonly string[] => found(edits).map(({ id }) => id);
+
   it.each([
-    ['node-slow', 'every-node-slow', (node: string) => fail({ ...chatsOn(node), check: 'latency' }, 'too-slow', { ms: 9000 })],
-    ['node-rate-limits', 'every-node-rate-limits', (node: string) => fail(chatsOn(node), 'rate-limited', { by: 'client' })],
-    ['node-drops-connections', 'every-node-drops-connections', connectionsLost],
-  ])('is no %s, but %s; all but one are', (own, every, mark) => {
-    expect(found(n.nodes.map(mark))).toEqual([{ id: every, nodes: [] }]);
-    expect(found(n.nodes.slice(1).map(mark)).map(({ id }) => id)).toEqual(n.nodes.slice(1).map(() => own));
+    ['node-slow', 'every-node-slow', (some: readonly string[]) => late(some)],
+    ['node-rate-limits', 'every-node-rate-limits', limited],
+    ['node-drops-connections', 'every-node-drops-connections', dropping],
+  ])('is no %s, but %s; all but one are', (own, every, edits) => {
+    expect(found(edits(nodes))).toEqual([{ id: every, nodes: [] }]);
+    expect(ids(edits(nodes.slice(1)))).toEqual(nodes.slice(1).map(() => own));
   });
 
   it('beside a dead one, which cannot be judged, is that all the same', () => {
-    const [dead = '', ...living] = n.nodes;
-    const marks = [...living.map(connectionsLost), ...nodeDown(n, dead)];
-    expect(
-      found(marks)
-        .map(({ id }) => id)
-        .toSorted(),
-    ).toEqual(['every-node-drops-connections', 'node-unreachable']);
+    const [dead = '', ...living] = nodes;
+    expect(ids([...dropping(living), ...down([dead])]).toSorted()).toEqual(['every-node-drops-connections', 'node-unreachable']);
   });
 
   it('is not said of the only one that can be judged', () => {
-    const [judged = '', ...dead] = n.nodes;
-    const marks = [fail(chatsOn(judged), 'rate-limited', { by: 'client' }), ...dead.flatMap((node) => nodeDown(n, node))];
-    expect(found(marks).filter(({ id }) => id !== 'node-unreachable')).toEqual([{ id: 'node-rate-limits', nodes: [judged] }]);
+    const [judged = '', ...dead] = nodes;
+    expect(found([...limited([judged]), ...down(dead)]).filter(({ id }) => id !== 'node-unreachable')).toEqual([
+      { id: 'node-rate-limits', nodes: [judged] },
+    ]);
   });
 
   it('where one provider is in time is slow providers', () => {
-    const [, ...slow] = n.providers;
-    const late = slow.map((one) =>
-      fail({ check: 'latency', node: n.nodes, entry: 'direct', route: `only-${one}` }, 'too-slow', { ms: 9000 }),
-    );
-    expect(found(late).map(({ id }) => id)).toEqual(slow.map(() => 'provider-slow'));
+    expect(ids(late(nodes, over('beta', 'gamma')))).toEqual(['provider-slow', 'provider-slow']);
   });
 
   it('of a lone provider is that provider', () => {
-    const late = fail({ check: 'latency', node: n.nodes, entry: 'direct', route: `only-${fox}` }, 'too-slow', { ms: 9000 });
-    expect(found([late]).map(({ id }) => id)).toEqual(['provider-slow']);
+    expect(ids(late(nodes, over('alpha')))).toEqual(['provider-slow']);
   });
 
   it('one provider that is late on two of five nodes is not two slow nodes', () => {
-    const late = n.nodes
-      .slice(-2)
-      .map((node) => fail({ ...chatsOn(node), check: 'latency', route: `only-${fox}` }, 'too-slow', { ms: 9000 }));
-    expect(found(late).map(({ id }) => id)).toEqual(['node-cannot-reach-provider', 'node-cannot-reach-provider']);
+    expect(ids(late(nodes.slice(-2), over('alpha')))).toEqual(['node-cannot-reach-provider', 'node-cannot-reach-provider']);
   });
 });

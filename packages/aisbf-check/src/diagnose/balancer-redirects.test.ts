@@ -1,32 +1,30 @@
 import { expect, it } from 'vitest';
-import { answered } from '../../testing/checks/outcomes.js';
-import { exchange } from '../../testing/diagnose/gateway-marks.js';
-import { fail } from '../../testing/diagnose/marks.js';
-import { viewOf } from '../../testing/diagnose/view-builder.js';
-import type { Observation } from '../model/observation.js';
-import { diagnoseFully } from './diagnose.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { http, patched } from '../../testing/stored/edits.js';
+import { stored } from '../../testing/stored/records.js';
 
-const marks = [
-  fail({ part: 'answers' }, 'balancer-failed', { failed: 24, of: 24 }),
-  fail({ check: 'route-matrix', entry: 'balancer' }, 'garbage'),
-];
+const checks = checksNamed('node-health', 'balancer-parity', 'route-matrix');
+const throughBalancer = http({ balancer: true });
 
-/** What the balancer says to a request, and where it leads. */
-const redirect = (atMs: number, status: number): Observation => ({
-  ...exchange({ to: { kind: 'balancer' }, status, atMs }),
-  outcome: answered(status, '<h1>Moved</h1>', { headers: { 'content-type': 'text/html', location: 'https://ai.example/v1' } }),
-});
-
-const firstCheckFor = (observations: readonly Observation[]): string | undefined => {
-  const { findings } = diagnoseFully(viewOf(marks, { observations }), new Date('2026-01-01'));
+/** A balancer that redirects to ai.example; every second response has that status instead. */
+function firstCheckWith(status: number): string | undefined {
+  let nth = 0;
+  const edits = [
+    patched(throughBalancer, ({ headers }) => ({
+      headers: { ...headers, location: headers['location']?.replace(/\/\/[^/]+/, '//ai.example') ?? '' },
+    })),
+    patched(throughBalancer, () => (nth++ % 2 === 0 ? {} : { status })),
+  ];
+  const { findings } = diagnosedRerun({ record: stored('q04-balancer-redirects'), checks, edits });
   expect(findings.map(({ id }) => id)).toEqual(['balancer-fails']);
   return findings[0]?.firstCheck;
-};
+}
 
 it('a balancer that redirects everything is named with the address to use', () => {
-  expect(firstCheckFor([redirect(1, 301), redirect(2, 308)])).toContain('Set `entry.url` to https://ai.example');
+  expect(firstCheckWith(308)).toContain('Set `entry.url` to https://ai.example');
 });
 
 it('one that returns errors as well fails for another reason', () => {
-  expect(firstCheckFor([redirect(1, 301), exchange({ to: { kind: 'balancer' }, status: 500, atMs: 2 })])).not.toContain('ai.example');
+  expect(firstCheckWith(500)).not.toContain('ai.example');
 });

@@ -1,37 +1,50 @@
 import { expect, test } from 'vitest';
-import { exchange } from '../../testing/diagnose/gateway-marks.js';
-import { at, inPattern, lastNode } from '../../testing/diagnose/marks.js';
-import { names, viewOf } from '../../testing/diagnose/view-builder.js';
-import { diagnoseFully } from './diagnose.js';
+import { unanswered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, patched, type Where } from '../../testing/stored/edits.js';
+import { healthy } from '../../testing/stored/records.js';
 
-const node = lastNode(names);
-const to = { kind: 'node', id: node } as const;
-const cut = exchange({ to, status: 200, atMs: 1000, tookMs: 90 });
+const node = 'aisbf-3';
+const checks = checksNamed('node-health', 'same-inventory', 'streaming');
 
-/** A node that went down once, and a stream from it that was cut long before. */
-const findingsWith = (nextResponseMs: number): readonly string[] => {
-  const next = exchange({ to, status: 200, atMs: nextResponseMs });
-  const stream = { where: at({ check: 'streaming', node }), verdict: { code: 'garbage', data: { status: 200 }, seen: [cut] } };
-  const outage = inPattern(node, 'no-answer', { class: 'refused', pattern: 'outages', outages: 1, isBack: true });
-  const view = viewOf([stream, outage], { observations: [next] });
-  return diagnoseFully(view, new Date('2026-05-05T12:00:00Z')).findings.map(({ id }) => id);
-};
+/** After all that the stored run sent. */
+const DOWN_MS = (healthy().ended?.durationMs ?? 0) + 1000;
+const BACK_MS = DOWN_MS + 3000;
+const REFUSED = 6;
+
+/** A node that went down once, and a stream from it that broke off after its first event, at that time. */
+function findingsWith(to: Where, atMs: number): readonly string[] {
+  const streams: Where = (request, one) => to(request, one) && request.kind === 'http' && request.chat?.stream === true;
+  let nth = 0;
+  // Some of many equal requests, so that the time tells them from the others and their kind does not.
+  const refused: Edit = (one) =>
+    http({ node, path: '/' })(one.question, one) && one.question.kind === 'http' && one.question.fresh && nth++ < REFUSED
+      ? { outcome: unanswered('refused'), atMs: DOWN_MS + 1000 + 200 * nth, durationMs: 1 }
+      : undefined;
+  const sentAt =
+    (where: Where, ms: number): Edit =>
+    (one) =>
+      where(one.question, one) ? { atMs: ms, durationMs: 5 } : undefined;
+  const edits = [
+    patched(streams, ({ body }) => ({ body: body.slice(0, body.indexOf('\n\n') + 2), incomplete: true, servedBy: { raw: node, node } })),
+    sentAt(streams, atMs),
+    refused,
+    sentAt(http({ node, path: '/version' }), BACK_MS),
+  ];
+  const { view, findings } = diagnosedRerun({ checks, edits });
+  expect(view.cells.some(({ cell, verdict }) => cell.check === 'streaming' && verdict.code === 'garbage')).toBe(true);
+  return findings.map(({ id }) => id);
+}
 
 test('a stream that was cut before nobody was served for a while belongs to a node that comes and goes', () => {
-  expect(findingsWith(3000)).toEqual(['node-comes-and-goes']);
-});
-
-test('a stream after which the node responds at once was cut by something else', () => {
-  expect(findingsWith(1200)).toHaveLength(2);
+  expect(findingsWith(http({ node }), DOWN_MS)).toEqual(['node-comes-and-goes']);
 });
 
 test('so does a stream that the balancer had from that node', () => {
-  const throughBalancer = exchange({ to: { kind: 'balancer' }, status: 200, atMs: 1000, tookMs: 90, node });
-  const stream = {
-    where: at({ check: 'streaming', entry: 'balancer' }),
-    verdict: { code: 'garbage', data: { status: 200, servedNode: node, servedRaw: node }, seen: [throughBalancer] },
-  };
-  const outage = inPattern(node, 'no-answer', { class: 'refused', pattern: 'outages', outages: 1, isBack: true });
-  const { findings } = diagnoseFully(viewOf([stream, outage], { observations: [] }), new Date('2026-05-05T12:00:00Z'));
-  expect(findings.map(({ id }) => id)).toEqual(['node-comes-and-goes']);
+  expect(findingsWith(http({ balancer: true }), DOWN_MS)).toEqual(['node-comes-and-goes']);
+});
+
+test('a stream after which the node responds at once was cut by something else', () => {
+  expect(findingsWith(http({ node }), BACK_MS - 100).toSorted()).toEqual(['node-comes-and-goes', 'node-cuts-streams']);
 });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { fail, nodeDown, openNode, providerDown, skipped, unknown } from '../../testing/diagnose/marks.js';
-import { directRoute, type Mark, names, routesOf, viewOf } from '../../testing/diagnose/view-builder.js';
 import { aCheck } from '../../testing/report/a-view.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { at, failing, inconclusive, skipped, withCluster } from '../../testing/stored/given-results.js';
+import { healthy, stored } from '../../testing/stored/records.js';
+import { type Given, withResults } from '../../testing/stored/with-results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { TestCase } from '../model/test-case.js';
 import type { RunRecord } from '../record/events.js';
 import { diagnoseFully } from './diagnose.js';
 import { exitCodeOf, unmetChecks } from './exit-code.js';
@@ -12,77 +14,85 @@ import type { RunView } from './rule.js';
 const now = new Date('2026-05-05T12:00:00Z');
 const checks = [aCheck('node-health'), aCheck('shared-database', [['mutates'], ['spends']]), aCheck('shared-cache', [['spends']])];
 
-const code = (marks: readonly Mark[], cluster: Partial<Cluster> = {}, failOn?: 'warning'): number => {
-  const view = viewOf(marks, { cluster });
+const codeOf = (view: RunView, failOn?: 'warning'): number => {
   const { findings, explained } = diagnoseFully(view, now);
   return exitCodeOf({ view, findings, explained, checks, ...(failOn === undefined ? {} : { failOn }) });
 };
 
-const stray = fail({ check: 'prefix-isolation', part: 'strays' }, 'stray-keys', { prefixes: { 'x:': 1 } });
-const openHealth = unknown({ check: 'node-health', node: 'east' }, 'observer-failed');
-const budget = skipped({ check: 'shared-cache', node: 'east' }, 'withheld', { because: 'effect-not-allowed' });
-const leftOut = (because: string, node = 'east') => skipped({ check: 'shared-cache', node }, 'withheld', { because });
-const undeclaredCache = skipped({ check: 'shared-cache', node: 'east' }, 'need-missing', { declare: 'redis' });
-const waived = { finding: 'node-unreachable', culprits: ['east'], reason: 'r', expires: '2026-06-01' };
+const well = diagnosed(healthy()).view;
+const down = diagnosed(stored('node-down@aisbf-2')).view;
+const wellBut = (...given: readonly Given[]): RunView => withResults(well, given);
+
+const stray = failing({ check: 'prefix-isolation', part: 'strays' }, 'stray-keys', { prefixes: { 'x:': 1 } });
+const openHealth = inconclusive({ check: 'node-health', node: 'aisbf-3' }, 'observer-failed');
+const budget = skipped({ check: 'shared-cache', node: 'aisbf-3' }, 'withheld', { because: 'effect-not-allowed' });
+const leftOut = (because: string, node = 'aisbf-3') => skipped({ check: 'shared-cache', node }, 'withheld', { because });
+const undeclaredCache = skipped({ check: 'shared-cache', node: 'aisbf-3' }, 'need-missing', { declare: 'redis' });
+const waived = { finding: 'node-unreachable', culprits: ['guwebalo'], reason: 'r', expires: '2026-06-01' };
 
 describe('the exit code', () => {
-  it.each<[string, number, readonly Mark[], Partial<Cluster>, 'warning' | undefined]>([
-    ['healthy', 0, [], {}, undefined],
-    ['an error', 1, nodeDown(names, 'east'), {}, undefined],
-    ['a critical finding', 1, openNode(names, 'east'), {}, undefined],
+  it.each<[string, number, RunView, Partial<Cluster>, 'warning' | undefined]>([
+    ['healthy', 0, well, {}, undefined],
+    ['an error', 1, down, {}, undefined],
+    ['a critical finding', 1, diagnosed(stored('node-auth-off@aisbf-3')).view, {}, undefined],
     [
       'an error beside something open',
       1,
-      [...nodeDown(names, 'east'), unknown({ check: 'node-health', node: 'north' }, 'observer-failed')],
+      withResults(down, [inconclusive({ check: 'node-health', node: 'lokiguha' }, 'observer-failed')]),
       {},
       undefined,
     ],
-    ['a warning', 0, [stray], {}, undefined],
-    ['a warning, where warnings fail', 1, [stray], {}, 'warning'],
+    ['a warning', 0, wellBut(stray), {}, undefined],
+    ['a warning, where warnings fail', 1, wellBut(stray), {}, 'warning'],
+    ['a required cell that nobody accounts for', 2, wellBut(openHealth), {}, undefined],
+    ['a warning beside such a cell', 2, wellBut(stray, openHealth), {}, undefined],
+    ['left out for an effect that is not allowed', 0, wellBut(budget), { allow: ['mutates'] }, undefined],
+    ['the same, where it is allowed', 2, wellBut(budget), {}, undefined],
+    ['the same, not allowed but demanded', 2, wellBut(budget), { allow: [], require: ['shared-cache'] }, undefined],
+    ['open, but not demanded', 0, wellBut(openHealth), { require: ['shared-cache'] }, undefined],
+    ['demanded, and without any cell', 2, well, { require: ['nothing-known'] }, undefined],
+    ['left out for want of a declaration', 0, wellBut(undeclaredCache), {}, undefined],
+    ['the same, but demanded', 2, wellBut(undeclaredCache), { require: ['shared-cache'] }, undefined],
+    ['the same, where another is demanded', 0, wellBut(undeclaredCache), { require: ['node-health'] }, undefined],
+    ['left out for a budget', 2, wellBut(leftOut('budget')), {}, undefined],
     [
-      'a covered provider: what it withholds is accounted for',
-      0,
-      providerDown(names, 'fox', names.nodes, 'upstream-failed', false),
-      { routes: routesOf(names).filter(({ id }) => id !== directRoute('fox')) },
-      undefined,
-    ],
-    ['a required cell that nobody accounts for', 2, [openHealth], {}, undefined],
-    ['a warning beside such a cell', 2, [stray, openHealth], {}, undefined],
-    ['left out for an effect that is not allowed', 0, [budget], { allow: ['mutates'] }, undefined],
-    ['the same, where it is allowed', 2, [budget], {}, undefined],
-    ['the same, not allowed but demanded', 2, [budget], { allow: [], require: ['shared-cache'] }, undefined],
-    ['open, but not demanded', 0, [openHealth], { require: ['shared-cache'] }, undefined],
-    ['demanded, and without any cell', 2, [], { require: ['nothing-known'] }, undefined],
-    ['left out for want of a declaration', 0, [undeclaredCache], {}, undefined],
-    ['the same, but demanded', 2, [undeclaredCache], { require: ['shared-cache'] }, undefined],
-    ['the same, where another is demanded', 0, [undeclaredCache], { require: ['node-health'] }, undefined],
-    ['left out for a budget', 2, [leftOut('budget')], {}, undefined],
-    ['left out for a budget, beside one for want of a declaration', 2, [undeclaredCache, leftOut('budget', 'south')], {}, undefined],
-    ['left out to do no harm, and nothing failed', 2, [leftOut('would-trip-cooldown')], {}, undefined],
-    ['left out for an interruption', 2, [leftOut('interrupted')], {}, undefined],
-    [
-      'an error beside what was left out for an interruption',
-      1,
-      [...nodeDown(names, 'east'), leftOut('interrupted', 'south')],
+      'left out for a budget, beside one for want of a declaration',
+      2,
+      wellBut(undeclaredCache, leftOut('budget', 'aisbf-2')),
       {},
       undefined,
     ],
-    ['waived', 0, nodeDown(names, 'east'), { waivers: [waived] }, undefined],
-    ['an unused waiver', 1, [], { waivers: [waived] }, undefined],
-  ])('%s: %i', (_, expected, marks, cluster, failOn) => {
-    expect(code(marks, cluster, failOn)).toBe(expected);
+    ['left out to do no harm, and nothing failed', 2, wellBut(leftOut('would-trip-cooldown')), {}, undefined],
+    ['left out for an interruption', 2, wellBut(leftOut('interrupted')), {}, undefined],
+    ['an error beside what was left out for an interruption', 1, withResults(down, [leftOut('interrupted', 'lokiguha')]), {}, undefined],
+    ['waived', 0, down, { waivers: [waived] }, undefined],
+    ['an unused waiver', 1, well, { waivers: [waived] }, undefined],
+  ])('%s: %i', (_, expected, view, cluster, failOn) => {
+    expect(codeOf(withCluster(view, cluster), failOn)).toBe(expected);
+  });
+
+  it('a covered provider: what it withholds is accounted for: 0', () => {
+    const record = stored('provider-down-covered@alpha');
+    // Without a route to alpha, that autoselect is not known to reach it, and the stored run held it back for alpha.
+    const routes = record.started.cluster.routes.filter(
+      ({ model }) => !model.startsWith('alpha/') && model !== 'autoselect:coding-default',
+    );
+    const { view } = diagnosedRerun({ record, cluster: { routes }, checks: checksNamed('node-health', 'route-matrix', 'latency', 'cost') });
+    expect(view.cells.some(({ verdict }) => verdict.code === 'withheld')).toBe(true);
+    expect(codeOf(view)).toBe(0);
   });
 
   describe('of a check that is demanded', () => {
-    /** The imaginary cluster without a subject for shared-cache. */
+    /** The healthy lab without a subject for shared-cache. */
     const without = (cluster: Partial<Cluster>, record: Partial<RunRecord> = {}) => {
-      const cells = (all: readonly TestCase[]) => all.filter((testCase) => testCase.check !== 'shared-cache');
-      const view = viewOf([], { cluster, cells });
-      const notApplicable = [{ check: 'shared-cache', why: 'no Redis is declared; declare redis: {}' }];
+      const view = { ...withCluster(well, cluster), cells: well.cells.filter(({ cell }) => cell.check !== 'shared-cache') };
+      const notApplicable = [
+        ...(well.record.planned?.notApplicable ?? []),
+        { check: 'shared-cache', why: 'no Redis is declared; declare redis: {}' },
+      ];
       const planned = { type: 'planned' as const, cells: [], notApplicable, worstCase: { requests: 0, completions: 0 } };
       return { ...view, record: { ...view.record, planned, ...record } };
     };
-    const codeOf = (view: RunView) => exitCodeOf({ view, findings: [], explained: new Set(), checks });
 
     it('is 2 where it has no subject, and says why', () => {
       const view = without({ require: ['node-health', 'shared-cache'] });
@@ -108,17 +118,14 @@ describe('the exit code', () => {
     });
 
     it('is 2 where all its test cases have no subject', () => {
-      const silent = {
-        where: (testCase: TestCase) => testCase.check === 'shared-cache',
-        verdict: { status: 'not-applicable', code: 'ok' },
-      } as const;
-      expect(code([silent], { require: ['shared-cache'] })).toBe(2);
-      expect(code([silent])).toBe(0);
+      const silent = wellBut({ where: at({ check: 'shared-cache' }), status: 'not-applicable', code: 'ok' });
+      expect(codeOf(withCluster(silent, { require: ['shared-cache'] }))).toBe(2);
+      expect(codeOf(silent)).toBe(0);
     });
   });
 
   it('is 2 where nothing was planned', () => {
-    const view = { ...viewOf([]), cells: [] };
+    const view = { ...well, cells: [] };
     expect(exitCodeOf({ view, findings: [], explained: new Set(), checks: [] })).toBe(2);
   });
 });

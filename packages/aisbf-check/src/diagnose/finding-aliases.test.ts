@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { nodeErrors } from '../../testing/diagnose/marks.js';
-import { names, viewOf } from '../../testing/diagnose/view-builder.js';
+import { diagnosed } from '../../testing/stored/diagnosed.js';
+import { withCluster } from '../../testing/stored/given-results.js';
+import { stored } from '../../testing/stored/records.js';
 import { diagnoseFully } from './diagnose.js';
 import { currentFindingId } from './finding-aliases.js';
 import { catalogue } from './findings/catalogue.js';
@@ -18,8 +19,10 @@ it('an id of today is its own', () => {
 });
 
 it('a waiver by a former id still waives', () => {
-  const [node = ''] = names.nodes;
-  const waiver = { finding: 'node-errors', culprits: [node], reason: 'known', expires: '2026-12-31' };
-  const { findings } = diagnoseFully(viewOf(nodeErrors(names, node), { waivers: [waiver] }), new Date('2026-05-05T12:00:00Z'));
+  const waiver = { finding: 'node-errors', culprits: ['lokilozo'], reason: 'known', expires: '2026-12-31' };
+  const { findings } = diagnoseFully(
+    withCluster(diagnosed(stored('node-errors@aisbf-1')).view, { waivers: [waiver] }),
+    new Date('2026-05-05T12:00:00Z'),
+  );
   expect(findings.map(({ id, waived }) => [id, waived?.reason])).toEqual([['node-completions-fail', 'known']]);
 });

@@ -1,49 +1,38 @@
 import { expect, it } from 'vitest';
-import { at, fail, skipped } from '../../testing/diagnose/marks.js';
-import { directRoute, type Mark, names, viewOf } from '../../testing/diagnose/view-builder.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { instead, type Where } from '../../testing/stored/edits.js';
+import { failing } from '../../testing/stored/given-results.js';
+import { healthy, stored } from '../../testing/stored/records.js';
+import { withResults } from '../../testing/stored/with-results.js';
 import { attributionsOf } from './remainder.js';
+import type { RunView } from './rule.js';
 import { metProviders, namedProviders } from './served-provider.js';
 
 /** What the general engine names, without any rule. */
-const located = (...marks: readonly Mark[]): readonly string[] =>
-  attributionsOf(viewOf(marks), new Set()).map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join(', '));
-
-const [fox = '', owl = '', elk = ''] = names.providers;
-const [quick = '', thorough = ''] = names.rotations;
-
-/** Completions that name their provider. */
-const servedBy = (route: string, provider: string): Mark => ({
-  where: at({ check: 'route-matrix', route }),
-  verdict: { status: 'pass', code: 'ok', data: { meaning: 'completed', servedProvider: provider } },
-});
+const located = (view: RunView): readonly string[] =>
+  attributionsOf(view, new Set()).map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join(', '));
 
 it('a rotation met the one provider that its responses do not name', () => {
-  const unnamed = fail({ check: 'route-matrix', route: [directRoute(owl), quick] }, 'too-expensive', { meaning: 'completed' });
-  const { cells } = viewOf([unnamed, servedBy(directRoute(fox), fox), servedBy(directRoute(elk), elk), servedBy(thorough, elk)]);
-  const met = cells
-    .filter(({ cell }) => cell.check === 'route-matrix' && cell.route === quick)
-    .map((testCase) => metProviders(testCase, namedProviders(cells)));
-  expect(met.length).toBeGreaterThan(0);
-  expect(new Set(met.flat())).toEqual(new Set([owl]));
+  // Completions of alpha and gamma name their provider, those of beta do not.
+  const ofBeta = healthy().observations.find(
+    ({ question }) => question.kind === 'http' && question.chat?.stream !== true && question.factors.provider === 'beta',
+  );
+  const overRotation: Where = (request) => request.kind === 'http' && request.chat?.kind === 'rotation';
+  const { cells } = diagnosedRerun({
+    checks: checksNamed('route-matrix'),
+    edits: [instead(overRotation, ({ outcome }) => ofBeta?.outcome ?? outcome)],
+  }).view;
+  const own = cells.filter(({ cell }) => cell.route === 'support-private');
+  expect(new Set(own.flatMap(({ factors }) => factors.candidates))).toEqual(new Set(['alpha', 'beta']));
+  expect(new Set(own.flatMap((testCase) => metProviders(testCase, namedProviders(cells))))).toEqual(new Set(['beta']));
 });
 
 it('a store that fails by itself and on several nodes fails one more node', () => {
-  const [first = '', second = '', third = ''] = names.nodes;
-  expect(
-    located(
-      fail({ check: 'redis-health', part: 'keys' }, 'keys-vanish'),
-      fail({ check: 'shared-cache', part: 'read', node: first }, 'not-served-from-cache', { writer: second }),
-      fail({ check: 'shared-cache', part: 'read', node: [second, third] }, 'not-served-from-cache', { writer: first }),
-      fail({ check: 'shared-cache', part: 'write', node: third }, 'key-nowhere'),
-    ),
-  ).toEqual(['store redis']);
+  const oneMore = failing({ check: 'shared-cache', part: 'write', node: 'xilokimu' }, 'key-nowhere');
+  expect(located(withResults(diagnosed(stored('redis-emptied')).view, [oneMore]))).toEqual(['store redis']);
 });
 
 it('what is no longer sent to a slow balancer speaks against it', () => {
-  expect(
-    located(
-      fail({ check: 'balancer-parity', part: 'answers' }, 'too-slow', { failed: 24, of: 24 }),
-      skipped({ check: 'route-matrix', entry: 'balancer' }, 'withheld', { because: 'known-slow' }),
-    ),
-  ).toEqual(['entry balancer']);
+  expect(located(diagnosed(stored('balancer-slow')).view)).toEqual(['entry balancer']);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { context } from '../../testing/checks/context.js';
-import type { World } from '../../testing/checks/world.js';
-import { clusterOf, contract, names, recordOf } from '../../testing/diagnose/view-builder.js';
-import { playedRun } from '../../testing/record/played-record.js';
+import { judged, viewOf } from '../../testing/report/a-view.js';
+import { stored } from '../../testing/stored/records.js';
+import { rerun } from '../../testing/stored/rerun.js';
 import type { Check } from '../checks/core/check.js';
 import { observe, observeAll } from '../checks/core/judging.js';
 import { shared } from '../checks/core/shared.js';
 import { allChecks } from '../checks/registry.js';
+import { contractOf } from '../contracts/registry.js';
 import type { Observation } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import type { RunRecord } from '../record/events.js';
@@ -51,13 +51,20 @@ const health: Check = {
   },
 };
 
-const cases = names.nodes.map((node) => ({ check: 'node-health', node }));
+const nodes = ['north', 'south', 'east'];
+const cases = nodes.map((node) => ({ check: 'node-health', node }));
+const contract = contractOf('aisbf-0.99', '0.99.87');
+const recordOf = (observations: readonly Observation[]): RunRecord =>
+  viewOf(
+    cases.map((testCase) => judged(testCase, 'pass', '')),
+    observations,
+  ).record;
 const judge = (record: RunRecord, checks: readonly Check[] = [health]) => judgeRecord(record, checks, () => contract);
 const results = (record: RunRecord, checks?: readonly Check[]) =>
   judge(record, checks).cells.map((testCase) => [testCase.verdict.status, testCase.verdict.code]);
 
-const whole = recordOf(clusterOf(names), cases, [answered('north', 200), answered('south', 500), answered('east', 200)]);
-const { ended: _, ...killed } = recordOf(clusterOf(names), cases, [answered('north', 200), answered('south', 500)]);
+const whole = recordOf([answered('north', 200), answered('south', 500), answered('east', 200)]);
+const { ended: _, ...killed } = recordOf([answered('north', 200), answered('south', 500)]);
 
 describe('judging a record', () => {
   it('judges the planned cells by their own checks', () => {
@@ -115,7 +122,7 @@ describe('judging a record', () => {
   it('leaves every cell of a killed run unevaluated that stands on what all of them share', () => {
     const all = shared(
       () => '',
-      (_ctx, _: undefined) => observeAll(names.nodes.map(requestOf)),
+      (_ctx, _: undefined) => observeAll(nodes.map(requestOf)),
     );
     const comparing: Check = {
       ...health,
@@ -131,7 +138,7 @@ describe('judging a record', () => {
   it('evaluates no test case over all nodes where one of them was not probed any more', () => {
     const all = shared(
       () => '',
-      () => observeAll(names.nodes.map(requestOf)),
+      () => observeAll(nodes.map(requestOf)),
     );
     const agreement: Check = {
       ...health,
@@ -141,8 +148,8 @@ describe('judging a record', () => {
         return { status: 'unknown', code: 'inconclusive', reason: `${count} nodes respond`, evidence: [], data: {} };
       },
     };
-    const { cells: judged } = judge(killed, [agreement]);
-    expect(judged.map(({ verdict }) => verdict.reason)).toEqual(cases.map(() => 'the run ended before 1 of its probes were sent'));
+    const { cells } = judge(killed, [agreement]);
+    expect(cells.map(({ verdict }) => verdict.reason)).toEqual(cases.map(() => 'the run ended before 1 of its probes were sent'));
   });
 
   it('keeps the factors of such cells', () => {
@@ -161,15 +168,14 @@ describe('judging a record', () => {
 });
 
 describe('judging the record of a run', () => {
-  it.each<[string, (world: World) => void]>([
-    ['a healthy cluster', () => undefined],
-    ['a node that is down', (world) => void Object.assign(world.node('n2'), { down: true })],
-    ['a node on another database', (world) => void Object.assign(world.node('n1'), { db: 'clone' })],
-    ['a balancer that fails after pauses', (world) => void Object.assign(world, { staleAfterMs: 500 })],
-    ['a Redis that is gone', (world) => void Object.assign(world, { redisDown: true })],
-  ])('%s: gives the results that the run had', (_, breaks) => {
-    const { record, verdicts } = playedRun({ breaks });
-    const replayed = judgeRecord(record, allChecks, () => context().contract).cells;
-    expect(Object.fromEntries(replayed.map(({ id, verdict }) => [id, verdict]))).toEqual(Object.fromEntries(verdicts));
-  });
+  it.each(['healthy-lab', 'node-down@aisbf-2', 'node-on-other-database@aisbf-2', 'balancer-keeps-stale-connections', 'redis-down'])(
+    '%s: gives the results that the run had',
+    (name) => {
+      const { record, results: verdicts } = rerun({ record: stored(name) });
+      // Results that a record holds would be taken as they are.
+      expect(record.judged ?? []).toEqual([]);
+      const replayed = judgeRecord(record, allChecks, contractOf).cells;
+      expect(Object.fromEntries(replayed.map(({ id, verdict }) => [id, verdict]))).toEqual(Object.fromEntries(verdicts));
+    },
+  );
 });

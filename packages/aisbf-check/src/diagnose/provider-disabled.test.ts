@@ -1,59 +1,48 @@
 import { describe, expect, it } from 'vitest';
-import { providerDisabled, providerDown } from '../../testing/diagnose/marks.js';
-import { names, viewOf } from '../../testing/diagnose/view-builder.js';
-import type { Observation } from '../model/observation.js';
-import type { HttpRequest } from '../model/probe-request.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, instead, type Where } from '../../testing/stored/edits.js';
 import { providerDisabled as rule } from './rules/provider-disabled.js';
 
-const [failing = '', working = '', cooling = ''] = names.nodes;
-const [provider = ''] = names.providers;
+const [failing, working, cooling] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const RESTS_AT_MS = 50;
 
-/** A direct chat over the provider, answered somehow at that time. */
-function sent(node: string, atMs: number, status: number): Observation {
-  const request: HttpRequest = {
-    kind: 'http',
-    key: `chat of ${node} at ${atMs}`,
-    effect: 'spends',
-    factors: { node, entry: 'direct', provider },
-    to: { kind: 'node', id: node },
-    bearer: { kind: 'none' },
-    method: 'POST',
-    path: '/api/v1/chat/completions',
-    chat: { kind: 'direct', providers: [provider] },
-  };
-  const response = { kind: 'http' as const, status, headers: {}, body: '', truncated: false, headersMs: 1 };
-  return {
-    question: request,
-    outcome: { kind: 'answered', answer: response },
-    attempt: 1,
-    round: 1,
-    at: '2026-05-05T12:00:00.000Z',
-    atMs,
-    durationMs: 1,
-  };
+const overAlpha =
+  (node: string): Where =>
+  (request, seen) =>
+    http({ node, chat: true })(request, seen) && request.factors.provider === 'alpha';
+
+const sentAt =
+  (node: string, atMs: (identity?: string) => number): Edit =>
+  (seen) =>
+    overAlpha(node)(seen.question, seen) ? { atMs: atMs(seen.question.factors.identity) } : undefined;
+
+/** The working node completes the chats of its two identities at these times. */
+function claimsOf(firstMs: number, secondMs: number) {
+  const edits = [
+    instead(overAlpha(failing), answered(500, { detail: 'Connection error.' })),
+    instead(overAlpha(cooling), answered(503, { detail: 'Provider temporarily unavailable' })),
+    sentAt(cooling, () => RESTS_AT_MS),
+    sentAt(working, (identity) => (identity === 'ops' ? firstMs : secondMs)),
+  ];
+  return rule.propose(diagnosedRerun({ checks: checksNamed('route-matrix'), edits }).view).map(({ finding }) => finding.culprits);
 }
 
-const claimsOf = (observations: readonly Observation[]) => {
-  const marks = [...providerDown(names, provider, [failing], 'upstream-failed', true), ...providerDisabled(names, provider, [cooling])];
-  return rule.propose(viewOf(marks, { observations })).map(({ finding }) => finding.culprits);
-};
-
 describe('a provider that rests on one node, and fails through another', () => {
-  const rests = sent(cooling, 50, 503);
-
   it('is disabled there where a third completes over it before and after', () => {
-    expect(claimsOf([sent(working, 10, 200), rests, sent(working, 90, 200)])).toEqual([
+    expect(claimsOf(10, 90)).toEqual([
       [
         { factor: 'node', level: cooling },
-        { factor: 'provider', level: provider },
+        { factor: 'provider', level: 'alpha' },
       ],
     ]);
   });
 
   it.each([
-    ['before only', [sent(working, 10, 200), rests]],
-    ['after only', [rests, sent(working, 90, 200)]],
-  ])('may rest on all nodes because it failed, where a third completes %s', (_, observations) => {
-    expect(claimsOf(observations)).toEqual([]);
+    ['before only', 10, 20],
+    ['after only', 80, 90],
+  ])('may rest on all nodes because it failed, where a third completes %s', (_, firstMs, secondMs) => {
+    expect(claimsOf(firstMs, secondMs)).toEqual([]);
   });
 });

@@ -1,63 +1,39 @@
 import { expect, it } from 'vitest';
-import { exchange } from '../../testing/diagnose/gateway-marks.js';
-import { fail } from '../../testing/diagnose/marks.js';
-import { type Mark, names, viewOf } from '../../testing/diagnose/view-builder.js';
-import type { Observation } from '../model/observation.js';
-import { diagnoseFully } from './diagnose.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, httpOf, instead, patched, type Where } from '../../testing/stored/edits.js';
+import { stored } from '../../testing/stored/records.js';
 
-const titlesOf = (marks: readonly Mark[], observations: readonly Observation[] = []): readonly string[] =>
-  diagnoseFully(viewOf(marks, { observations }), new Date('2026-01-01')).findings.map(({ title }) => title);
+const titlesIn = (name: string): readonly string[] => diagnosed(stored(name)).findings.map(({ title }) => title);
 
-const NODES = names.nodes;
-const [first = '', second = '', sick = ''] = NODES;
-const toNode = (id: string) => ({ kind: 'node', id }) as const;
-const balancer = { kind: 'balancer' } as const;
+const checks = checksNamed('node-health', 'node-models', 'identities', 'same-inventory', 'route-matrix');
+const titlesWith = (edit: Edit): readonly string[] => diagnosedRerun({ checks, edits: [edit] }).findings.map(({ title }) => title);
 
-/** A test case of a node that got a page of something in front of it. */
-const page = (node: string, status: number, atMs: number): Mark => ({
-  where: (testCase) => testCase.check === 'node-models' && testCase.node === node,
-  verdict: { code: 'unexpected-status', data: { status }, seen: [exchange({ to: toNode(node), status, atMs })] },
-});
+const node = 'aisbf-3';
+const page = (status: number) => answered(status, `<h1>${status} by the gateway</h1>`);
 
 it('error pages from every node correlate with a shared firewall or proxy, and with no provider', () => {
-  const chats: readonly Mark[] = NODES.map((node, at) => ({
-    where: (testCase) => testCase.check === 'route-matrix' && testCase.node === node,
-    verdict: { code: 'garbage', seen: [exchange({ to: toNode(node), status: 403, atMs: 10 + at, model: 'a/m' })] },
-  }));
-  expect(titlesOf([...NODES.map((node, at) => page(node, 403, at)), ...chats])).toEqual([
-    'A firewall or proxy in front of all nodes returns errors',
-  ]);
+  expect(titlesIn('firewall-rejects-everyone')).toEqual(['A firewall or proxy in front of all nodes returns errors']);
 });
 
 it('a proxy that replaces error responses has another title than one that fails', () => {
-  const said = (status: number): readonly Observation[] =>
-    [first, second].map((node, at) => exchange({ to: toNode(node), status, atMs: 20 + at, body: { detail: 'Not allowed' } }));
-  expect(titlesOf([page(sick, 403, 1)], said(403))).toEqual([`A proxy in front of ${sick} replaces its error responses`]);
-  expect(titlesOf([page(sick, 403, 1)], said(200))).toEqual([`A proxy in front of ${sick} returns errors for some requests`]);
+  const refusals: Where = (request, one) => http({ node })(request, one) && httpOf(one)?.status === 403;
+  expect(titlesWith(instead(refusals, page(403)))).toEqual([`A proxy in front of ${node} replaces its error responses`]);
+  expect(titlesWith(instead(http({ node, path: '/api/models' }), page(403)))).toEqual([
+    `A proxy in front of ${node} returns errors for some requests`,
+  ]);
 });
 
 it.each([
-  [
-    'knows no token',
-    [fail({ check: 'route-matrix', entry: 'balancer' }, 'refused', { refusal: 'unknown-token' })],
-    [],
-    'The balancer forwards to nodes that know none of the tokens',
-  ],
-  [
-    'gets every request rejected by every node',
-    [
-      fail({ check: 'route-matrix', entry: 'balancer' }, 'route-unknown'),
-      fail({ part: 'answers' }, 'balancer-failed', { failed: 24, of: 24 }),
-    ],
-    [exchange({ to: balancer, status: 404, atMs: 1, body: { detail: 'Not found' } })],
-    'Every node rejects requests that come through the balancer',
-  ],
-] as const)('a balancer that %s', (_, marks, observations, title) => {
-  expect(titlesOf(marks, observations)).toEqual([title]);
+  ['knows no token', 'q39-entry-of-staging', 'The balancer forwards to nodes that know none of the tokens'],
+  ['gets every request rejected by every node', 's14-entry-has-wrong-path', 'Every node rejects requests that come through the balancer'],
+])('a balancer that %s', (_, name, title) => {
+  expect(titlesIn(name)).toEqual([title]);
 });
 
 it('a node with some malformed responses has another title than one with malformed responses only', () => {
-  const health = fail({ check: 'node-health', node: sick }, 'garbage');
-  expect(titlesOf([health])).toEqual([`${sick} returns malformed responses to some requests`]);
-  expect(titlesOf([fail({ node: sick }, 'garbage')])).toEqual([`${sick} fails its health check`]);
+  const malformed = (where: Where) => titlesWith(patched(where, () => ({ status: 200, body: '{"unexpected":' })));
+  expect(malformed(http({ node, path: '/health', identity: 'ops' }))).toEqual([`${node} returns malformed responses to some requests`]);
+  expect(malformed(http({ node }))).toEqual([`${node} fails its health check`]);
 });

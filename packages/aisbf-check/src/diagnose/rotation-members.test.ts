@@ -1,23 +1,49 @@
 import { describe, expect, it } from 'vitest';
-import { fail, skipped } from '../../testing/diagnose/marks.js';
-import { type Mark, names, viewOf } from '../../testing/diagnose/view-builder.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, httpOf, instead, patched, type Where } from '../../testing/stored/edits.js';
+import { healthy } from '../../testing/stored/records.js';
 import { describeFinding } from './findings/describe-finding.js';
 import type { NamedFinding } from './findings/named-finding.js';
 import { rotationMembers } from './rules/rotation-members.js';
 
-const [one = '', two = '', three = ''] = names.nodes;
-const [rotation = '', another = ''] = names.rotations;
+const [one, two, three] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const [rotation, another] = ['support-private', 'chat-default'];
 
-/** Routes as a file of four inputs has them: no provider is probed by itself. */
-const rotationsOnly = (marks: readonly Mark[]) =>
-  viewOf(marks, { cells: (cases) => cases.filter(({ check, route }) => check !== 'streaming' && names.rotations.includes(route ?? '')) });
+/** Chats over a declared route, sent to that node. */
+function chats(node: string, route: string): Where {
+  const name =
+    healthy()
+      .started.cluster.routes.find(({ id }) => id === route)
+      ?.model.replace(/^\w+:/, '') ?? route;
+  return (request, seen) =>
+    http({ node, chat: true })(request, seen) && request.kind === 'http' && JSON.stringify(request.body).includes(name);
+}
 
-const exhausted = (node: string, route: string, failedProviders: readonly string[]): Mark =>
-  fail({ check: 'route-matrix', entry: 'direct', node, route }, 'all-providers-failed', { failedProviders });
-const inCooldown = (node: string, route: string, skippedProviders: readonly string[]): Mark =>
-  fail({ check: 'route-matrix', entry: 'direct', node, route }, 'all-providers-failed', { skippedProviders });
-const spared = (node: string, route: string): Mark =>
-  skipped({ check: 'route-matrix', entry: 'direct', node, route }, 'withheld', { because: 'would-trip-cooldown' });
+/** What a node says where no member completed, as in `fixtures/recordings/aisbf-0.99.87/chat-all-fail.json`. */
+function allFailed(headline: string, attempts: number, members: readonly string[]) {
+  const lines = [headline, '', '**Provider status:**', ...members.map((member) => `• ${member}: Rate limited`)];
+  return answered(429, {
+    id: 'error-r-1700000000',
+    object: 'chat.completion',
+    created: 1_700_000_000,
+    model: 'r',
+    choices: [{ index: 0, message: { role: 'assistant', content: lines.join('\n') }, finish_reason: 'stop' }],
+    aisbf_error: true,
+    rotation_id: 'r',
+    attempted_count: attempts,
+    error_details: lines,
+  });
+}
+
+// No listing has the members fox and owl, so that neither is probed by itself.
+const exhausted = (node: string, route: string, members: readonly string[]): Edit =>
+  instead(chats(node, route), allFailed("All providers in rotation 'r' failed after 5 attempts. Details:", 5, members));
+const inCooldown = (node: string, route: string, members: readonly string[]): Edit =>
+  instead(chats(node, route), allFailed("No models available in rotation 'r'. Details:", 0, members));
+const spared = (node: string, route: string): Edit =>
+  instead(chats(node, route), { kind: 'withheld', because: 'would-trip-cooldown', detail: '' });
 
 const titleFor = (finding: NamedFinding, ...providers: readonly string[]): string =>
   describeFinding(
@@ -25,7 +51,7 @@ const titleFor = (finding: NamedFinding, ...providers: readonly string[]): strin
     providers.map((level) => ({ factor: 'provider', level })),
   ).title;
 
-const claims = (marks: readonly Mark[]) => rotationMembers.propose(rotationsOnly(marks));
+const claims = (edits: readonly Edit[]) => rotationMembers.propose(diagnosedRerun({ checks: checksNamed('route-matrix'), edits }).view);
 
 describe('a rotation that lists the members which failed', () => {
   it('names the provider, with the one node that tried it as alternative, and explains what was spared', () => {
@@ -52,7 +78,7 @@ describe('a rotation that lists the members which failed', () => {
   });
 
   it('names all members where no single one accounts for every route', () => {
-    const [claim] = claims([exhausted(one, rotation, ['fox']), exhausted(one, another, ['owl'])]);
+    const [claim] = claims([exhausted(one, another, ['fox']), exhausted(one, rotation, ['owl'])]);
     expect(claim?.finding.culprits.map(({ level }) => level)).toEqual(['fox', 'owl']);
     expect(claim?.finding.title).toBe(titleFor({ id: 'provider-down', variant: 'named-by-one-node', values: { node: one } }, 'fox', 'owl'));
   });
@@ -65,15 +91,21 @@ describe('a rotation that lists the members which failed', () => {
   });
 
   it('blames no provider that served another chat', () => {
-    const served: Mark = {
-      where: ({ check, node, route }) => check === 'route-matrix' && node === two && route === another,
-      verdict: { status: 'pass', code: 'ok', data: { servedProvider: 'fox' } },
-    };
+    const completion = healthy().observations.find(
+      (seen) =>
+        seen.question.kind === 'http' &&
+        seen.question.chat?.kind === 'direct' &&
+        seen.question.factors.provider === 'alpha' &&
+        httpOf(seen)?.body.includes('"alpha'),
+    );
+    const served = patched(chats(two, another), ({ body }) => ({
+      body: ((completion && httpOf(completion)?.body) ?? body).replaceAll('alpha', 'fox'),
+    }));
     expect(claims([exhausted(one, rotation, ['fox']), served])).toEqual([]);
   });
 
   it('leaves providers that were probed by themselves to what those probes say', () => {
-    const direct = names.providers[0] ?? '';
-    expect(rotationMembers.propose(viewOf([exhausted(one, rotation, [direct])]))).toEqual([]);
+    // No completion names beta, so only its probes speak for it.
+    expect(claims([exhausted(one, rotation, ['beta'])])).toEqual([]);
   });
 });

@@ -1,47 +1,49 @@
 import { describe, expect, it } from 'vitest';
-import { fail, providerDisabled } from '../../testing/diagnose/marks.js';
-import { type Mark, names, viewOf } from '../../testing/diagnose/view-builder.js';
+import { diagnosed } from '../../testing/stored/diagnosed.js';
+import { failing } from '../../testing/stored/given-results.js';
+import { healthy, stored } from '../../testing/stored/records.js';
+import { type Given, withResults } from '../../testing/stored/with-results.js';
 import { diagnoseFully } from './diagnose.js';
-import type { Rule } from './rule.js';
+import type { Rule, RunView } from './rule.js';
 import { provider } from './rules/provider.js';
 
 const now = new Date('2026-05-05T12:00:00Z');
-const suspects = (rules: readonly Rule[], ...marks: readonly Mark[]): readonly string[] =>
-  diagnoseFully(viewOf(marks), now, rules).findings.map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join());
+const suspects = (rules: readonly Rule[], view: RunView): readonly string[] =>
+  diagnoseFully(view, now, rules).findings.map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join());
+
+const viewOf = (name: string): RunView => diagnosed(stored(name)).view;
+const healthyBut = (given: Given): RunView => withResults(diagnosed(healthy()).view, [given]);
 
 describe('without the rule that knows it', () => {
   it('a store that all nodes need is one cause', () => {
-    expect(suspects([], fail({ check: 'shared-cache', part: 'write' }, 'key-absent'))).toEqual(['store redis']);
+    expect(suspects([], healthyBut(failing({ check: 'shared-cache', part: 'write' }, 'key-absent')))).toEqual(['store redis']);
   });
 
   it('a node that fails at a store which serves the others is the cause', () => {
-    expect(suspects([], fail({ check: 'shared-cache', node: 'east' }, 'key-elsewhere'))).toEqual(['node east']);
+    expect(suspects([], viewOf('node-other-prefix@aisbf-3'))).toEqual(['node lodibadi']);
   });
 
   it('every node by itself is everything', () => {
-    expect(suspects([], fail({ check: 'dashboard-session', part: 'honoured' }, 'not-honoured'))).toEqual(['everything *']);
+    expect(suspects([], healthyBut(failing({ check: 'dashboard-session', part: 'honoured' }, 'not-honoured')))).toEqual(['everything *']);
   });
 
   it('a node that fails at everything does not look like one that reaches no provider', () => {
-    const down = fail({ node: 'east', entry: 'direct' }, 'no-answer');
-    const health = fail({ check: ['node-health', 'node-models', 'same-inventory'], node: 'east' }, 'no-answer');
-    expect(suspects([provider], down, health)).toEqual(['node east']);
+    expect(suspects([provider], viewOf('node-down@aisbf-2'))).toEqual(['node guwebalo']);
   });
 
   it('one provider out of reach of one node stays that', () => {
-    expect(
-      suspects([provider], fail({ check: 'route-matrix', node: 'east', route: 'only-fox', entry: 'direct' }, 'upstream-failed')),
-    ).toEqual(['node east,provider fox']);
+    const route = { check: 'route-matrix', node: 'aisbf-3', route: 'direct-alpha' };
+    expect(suspects([provider], healthyBut(failing(route, 'upstream-failed')))).toEqual(['node aisbf-3,provider alpha']);
   });
 
   it('so does one that failed there once: a node tries several times before it says so', () => {
-    const [identity = ''] = names.globals;
-    const once = fail({ check: 'route-matrix', node: 'east', identity, route: 'only-fox', entry: 'direct' }, 'upstream-failed');
-    expect(suspects([], once)).toEqual(['node east,provider fox']);
+    const once = viewOf('node-cannot-reach-provider@aisbf-3-gamma');
+    expect(once.cells.filter(({ verdict }) => verdict.status === 'fail')).toHaveLength(1);
+    expect(suspects([], once)).toEqual(['node lodibadi,provider gamma']);
   });
 
   it('and one that rests on one node alone; where it rests on all, none of them is the cause', () => {
-    expect(suspects([], ...providerDisabled(names, 'fox', ['east']))).toEqual(['node east,provider fox']);
-    expect(suspects([], ...providerDisabled(names, 'fox', names.nodes))).toEqual([]);
+    expect(suspects([], viewOf('node-disabled-provider@aisbf-1-alpha'))).toEqual(['node lokiguha,provider alpha']);
+    expect(suspects([], viewOf('q13-provider-switched-off'))).toEqual([]);
   });
 });

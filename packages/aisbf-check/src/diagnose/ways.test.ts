@@ -1,117 +1,134 @@
+import { omit } from 'es-toolkit';
 import { describe, expect, it } from 'vitest';
-import { cutFromBalancer, cutFromDatabase, fail, lastNode, leftWaiting, unknown } from '../../testing/diagnose/marks.js';
-import { directRoute, type Mark, names, ownRoute, viewOf } from '../../testing/diagnose/view-builder.js';
+import { answered, unanswered } from '../../testing/checks/outcomes.js';
+import { checksNamed } from '../../testing/stored/checks-named.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { type Edit, http, httpOf, instead, patched, sql, type Where } from '../../testing/stored/edits.js';
+import { healthy, stored } from '../../testing/stored/records.js';
+import type { Outcome } from '../model/observation.js';
 import { pageRules } from './name/page-rules.js';
-import type { Rule } from './rule.js';
+import type { Rule, RunView } from './rule.js';
 import { balancerUpstreams } from './rules/balancer-upstreams.js';
 
-/** A way between two parts is broken, or something that looks like it. */
-const node = lastNode(names);
 const pages = (...ids: readonly string[]): Pick<Rule, 'propose'> => ({
   propose: (view) => pageRules.filter(({ id }) => ids.includes(id)).flatMap((rule) => rule.propose(view)),
 });
-const databaseWay = pages('node-cannot-reach-database', 'no-node-reaches-database');
-const nodeRequestsHang = pages('node-requests-hang');
-const claimed = (rule: Pick<Rule, 'propose'>, ...marks: readonly Mark[]): readonly string[] =>
-  rule.propose(viewOf(marks)).map(({ finding }) => finding.id);
+const claimed = (rule: Pick<Rule, 'propose'>, view: RunView): readonly string[] => rule.propose(view).map(({ finding }) => finding.id);
 
-const responses = { check: 'balancer-parity', entry: 'balancer', part: 'answers' };
-const shares = (failed: (one: string) => number) => Object.fromEntries(names.nodes.map((one) => [one, { failed: failed(one), of: 4 }]));
+const node = 'aisbf-3';
+const timedOut: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: 'no response' };
+const both =
+  (one: Where, other: Where): Where =>
+  (request, seen) =>
+    one(request, seen) && other(request, seen);
+/** These probes keep the response of the healthy lab, whatever an earlier edit made of it. */
+const asStored = (where: Where): Edit =>
+  instead(where, ({ question, outcome }) => healthy().observations.find((one) => one.question.key === question.key)?.outcome ?? outcome);
 
 describe('the way from the balancer to a node', () => {
-  const rest = cutFromBalancer(names, node);
+  const checks = checksNamed('node-health', 'node-models', 'balancer-parity');
+  const badGateway = (where: Where): Edit =>
+    patched(where, ({ headers }) => ({
+      status: 502,
+      headers: { ...headers, 'content-type': 'text/html' },
+      body: '<h1>502 Bad Gateway</h1>',
+    }));
+  const itsShare = http({ balancer: node });
+  const claimedWith = (edits: readonly Edit[]) => claimed(balancerUpstreams, diagnosedRerun({ checks, edits }).view);
+
   it('is named where the whole share of a healthy node dies in the balancer', () => {
-    expect(claimed(balancerUpstreams, ...rest)).toContain('balancer-cannot-reach-node');
+    expect(claimedWith([badGateway(itsShare)])).toEqual(['balancer-cannot-reach-node']);
   });
 
-  it.each<readonly [string, Mark]>([
+  it('is not named where a part of its share fails', () => {
+    let nth = 0;
+    expect(claimedWith([badGateway(both(itsShare, () => nth++ % 2 === 0))])).toEqual([]);
+  });
+
+  it.each<readonly [string, readonly Edit[]]>([
+    ['the node itself answers 500', [patched(itsShare, () => ({ status: 500, body: 'Internal Server Error' }))]],
+    ['every share fails', [badGateway(http({ balancer: true }))]],
     [
-      'a part of its share fails',
-      fail(responses, 'balancer-failed', { statuses: { 502: 1 }, byNode: shares((one) => (one === node ? 1 : 0)) }),
+      'nobody names the upstream',
+      [
+        badGateway(itsShare),
+        (one) => {
+          const response = httpOf(one);
+          return response && { outcome: { kind: 'answered', answer: omit(response, ['servedBy']) } };
+        },
+      ],
     ],
-    [
-      'the node itself answers 500',
-      fail(responses, 'balancer-failed', { statuses: { 500: 4 }, byNode: shares((one) => (one === node ? 4 : 0)) }),
-    ],
-    ['every share fails', fail(responses, 'balancer-failed', { failed: 12, of: 12, statuses: { 502: 12 }, byNode: shares(() => 4) })],
-    ['nobody names the upstream', fail(responses, 'balancer-failed', { failed: 4, of: 12, statuses: { 502: 4 }, byNode: {} })],
-    ['the node does not answer directly', fail({ check: 'node-health', node }, 'no-answer', { class: 'refused' })],
-    ['the node drops a direct question', fail({ check: 'node-models', node }, 'no-answer', { class: 'reset' })],
-  ])('is not named where %s', (_, mark) => {
-    expect(claimed(balancerUpstreams, ...rest, mark)).not.toContain('balancer-cannot-reach-node');
+    ['the node does not answer directly', [badGateway(itsShare), instead(http({ node, path: '/health' }), unanswered('refused'))]],
+    ['the node drops a direct question', [badGateway(itsShare), instead(http({ node, path: '/api/models' }), unanswered('reset'))]],
+  ])('is not named where %s', (_, edits) => {
+    expect(claimedWith(edits)).toEqual([]);
   });
 });
 
 describe('the way from a node to the database', () => {
-  const rest = cutFromDatabase(names, node);
-  const wrongToken = { check: 'identities', part: 'wrong-token' };
+  const rule = pages('node-cannot-reach-database', 'no-node-reaches-database');
+  const checks = checksNamed('node-health', 'identities', 'shared-database');
+  const serverError = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
+  const stranger: Where = (request) => request.kind === 'http' && request.bearer.kind === 'wrong';
+  const user: Where = (request) => request.kind === 'http' && request.bearer.kind === 'identity' && request.bearer.id !== 'ops';
+  /** Every token but the global one must be looked up. */
+  const lookUp: Where = (request, seen) =>
+    stranger(request, seen) || user(request, seen) || (request.kind === 'http' && request.bearer.kind === 'ephemeral');
+  const here = (where: Where): Where => both(http({ node }), where);
+  const claimedWith = (...edits: readonly Edit[]) =>
+    claimed(rule, diagnosedRerun({ checks, edits: [instead(here(lookUp), serverError), ...edits] }).view);
+
   it('is named where every token that must be looked up ends in an error on one node', () => {
-    expect(claimed(databaseWay, ...rest)).toEqual(['node-cannot-reach-database']);
+    expect(claimedWith()).toEqual(['node-cannot-reach-database']);
   });
 
   it('is named where the first look-ups end later than we wait, and later ones in an error', () => {
-    const late = fail({ check: 'identities', node, part: ['accepted', 'wrong-token'] }, 'no-answer', { class: 'headers-timeout' });
-    expect(claimed(databaseWay, ...rest, late)).toEqual(['node-cannot-reach-database']);
+    const { view } = diagnosed(stored('node-cut-from-mysql@aisbf-3'));
+    expect(view.cells.some(({ cell, verdict }) => cell.check === 'identities' && verdict.code === 'no-answer')).toBe(true);
+    expect(claimed(rule, view)).toEqual(['node-cannot-reach-database']);
   });
 
-  it.each<readonly [string, Mark]>([
-    [
-      'strangers are refused as they should be',
-      { where: ({ check, part }) => check === 'identities' && part === 'wrong-token', verdict: { status: 'pass', code: 'ok' } },
-    ],
-    ['a stranger is let in', fail({ ...wrongToken, node }, 'let-in', { status: 200 })],
-    [
-      'one of its users gets in',
-      {
-        where: (testCase) => testCase.identity === names.users[0] && testCase.part === 'accepted',
-        verdict: { status: 'pass', code: 'ok' },
-      },
-    ],
-    ['the same happens on every node', fail({ check: 'identities', identity: names.users }, 'unexpected-status', { status: 500 })],
-    [
-      'the database does not answer us either',
-      unknown({ check: 'shared-database', part: 'schema' }, 'store-unreachable', { class: 'refused' }),
-    ],
-    [
-      'its users are refused',
-      fail({ check: 'identities', node, identity: names.users }, 'refused', { refusal: 'unknown-token', status: 403 }),
-    ],
-  ])('is not named where %s', (_, mark) => {
-    expect(claimed(databaseWay, ...rest, mark)).toEqual([]);
+  it.each<readonly [string, Edit]>([
+    ['strangers are refused as they should be', asStored(stranger)],
+    ['a stranger is let in', instead(here(stranger), answered(200, { status: 'ok' }))],
+    ['one of its users gets in', asStored(http({ identity: 'alice' }))],
+    ['the same happens on every node', instead(user, serverError)],
+    ['the database does not answer us either', instead(sql(), unanswered('store-refused'))],
+    ['its users are refused', instead(here(user), answered(403, { error: 'Invalid authentication token' }))],
+  ])('is not named where %s', (_, edit) => {
+    expect(claimedWith(edit)).toEqual([]);
   });
 });
 
 describe('the way from a node to what its chats need', () => {
-  const rest = leftWaiting(names, node);
-  const [provider = ''] = names.providers;
-  const chat = { check: 'route-matrix', entry: 'direct', node } as const;
+  const checks = checksNamed('node-health', 'node-models', 'route-matrix');
+  const chats = http({ node, chat: true });
+  const over =
+    (provider: string): Where =>
+    (request) =>
+      request.factors.provider === provider;
+  const hanging = [instead(chats, timedOut), instead(http({ node, path: /models$/ }), timedOut)];
+  const claimedWith = (...edits: readonly Edit[]) =>
+    claimed(pages('node-requests-hang'), diagnosedRerun({ checks, edits: [...hanging, ...edits] }).view);
+
   it('is named where the node takes every chat and answers none', () => {
-    expect(claimed(nodeRequestsHang, ...rest)).toEqual(['node-requests-hang']);
+    expect(claimedWith()).toEqual(['node-requests-hang']);
   });
 
-  it.each<readonly [string, Mark]>([
-    ['a connection was lost', fail({ check: 'node-health', part: 'connections', node }, 'no-answer', { class: 'reset' })],
-    ['a chat was reset', fail({ ...chat, route: names.rotations }, 'no-answer', { class: 'reset' })],
+  it.each<readonly [string, Edit]>([
     [
-      'one chat came out well',
-      { where: (testCase) => testCase.node === node && testCase.route === directRoute(provider), verdict: { status: 'pass', code: 'ok' } },
+      'a connection was lost',
+      instead(
+        both(http({ node }), (request) => request.kind === 'http' && request.fresh === true),
+        unanswered('reset'),
+      ),
     ],
-    ['every node leaves chats waiting', fail({ check: 'route-matrix', entry: 'direct' }, 'no-answer', { class: 'headers-timeout' })],
-    [
-      'health is not answered either',
-      { where: (testCase) => testCase.node === node, verdict: { code: 'no-answer', data: { class: 'headers-timeout' } } },
-    ],
-  ])('is not named where %s', (_, mark) => {
-    expect(claimed(nodeRequestsHang, ...rest, mark)).toEqual([]);
-  });
-
-  it('is not named where one provider alone is waited for', () => {
-    const own = names.users.map(ownRoute);
-    const others = names.providers.slice(1).map(directRoute);
-    const served: Mark = {
-      where: (testCase) => [...own, ...others].includes(testCase.route ?? ''),
-      verdict: { status: 'pass', code: 'ok' },
-    };
-    expect(claimed(nodeRequestsHang, ...rest, served)).toEqual([]);
+    ['a chat was reset', instead(both(chats, over('beta')), unanswered('reset'))],
+    ['one chat came out well', asStored(both(http({ node, chat: true, identity: 'ops' }), over('alpha')))],
+    ['every node leaves chats waiting', instead(http({ chat: true }), timedOut)],
+    ['health is not answered either', instead(http({ node }), timedOut)],
+    ['one provider alone is waited for', asStored(both(chats, (request, seen) => !over('alpha')(request, seen)))],
+  ])('is not named where %s', (_, edit) => {
+    expect(claimedWith(edit)).toEqual([]);
   });
 });

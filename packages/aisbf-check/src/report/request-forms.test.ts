@@ -1,21 +1,20 @@
 import { expect, it } from 'vitest';
-import { baseCluster } from '../../testing/checks/context.js';
-import { playedRecord } from '../../testing/record/played-record.js';
-import { allChecks } from '../checks/registry.js';
-import { contractFor } from '../contracts/registry.js';
-import { judgeRecord } from '../diagnose/judge.js';
+import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
+import { instead } from '../../testing/stored/edits.js';
+import { healthy } from '../../testing/stored/records.js';
+import type { Route } from '../cluster-file/cluster.js';
+import type { RunView } from '../diagnose/rule.js';
 import { untestedForms } from './request-forms.js';
 
-const gapsOf = (record: ReturnType<typeof playedRecord>): readonly string[] =>
-  untestedForms(judgeRecord(record, allChecks, (id, release) => contractFor(id, release))).map(
-    ({ area, declare }) => `${area}: ${declare}`,
-  );
+const gapsOf = (view: RunView): readonly string[] => untestedForms(view).map(({ area, declare }) => `${area}: ${declare}`);
 
-const expecting = (more: object) =>
-  playedRecord({ cluster: { routes: baseCluster.routes.map((route) => ({ ...route, expect: { ...route.expect, ...more } })) } });
+const expecting = (more: Partial<Route['expect']>): RunView =>
+  diagnosedRerun({
+    cluster: { routes: healthy().started.cluster.routes.map((route) => ({ ...route, expect: { ...route.expect, ...more } })) },
+  }).view;
 
 it('names contents until a route has a prompt of its own', () => {
-  expect(gapsOf(playedRecord())).toEqual(['chat contents: routes[].expect.prompt']);
+  expect(gapsOf(diagnosed(healthy()).view)).toEqual(['chat contents: routes[].expect.prompt']);
   expect(gapsOf(expecting({ prompt: 'Explain this code' }))).toEqual([]);
 });
 
@@ -24,13 +23,14 @@ it('names streams where no route streams', () => {
 });
 
 it('names the entry where only one lacks a form', () => {
-  const record = playedRecord();
-  const observations = record.observations.filter(
+  const { view } = diagnosed(healthy());
+  const observations = view.record.observations.filter(
     ({ question }) => !(question.factors.entry === 'balancer' && question.key.endsWith('gzip')),
   );
-  expect(gapsOf({ ...record, observations })).toContain('gzip through the balancer: this run sent none');
+  expect(gapsOf({ ...view, record: { ...view.record, observations } })).toContain('gzip through the balancer: this run sent none');
 });
 
 it('does not list forms of chats where no chat is allowed', () => {
-  expect(gapsOf(playedRecord({ cluster: { allow: [] } }))).toEqual([]);
+  const edits = [instead(({ effect }) => effect !== 'read', { kind: 'withheld', because: 'effect-not-allowed', detail: '' })];
+  expect(gapsOf(diagnosedRerun({ cluster: { allow: [] }, edits }).view)).toEqual([]);
 });

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
-import { names, viewOf } from '../../../testing/diagnose/view-builder.js';
+import { diagnosed } from '../../../testing/stored/diagnosed.js';
+import { failing } from '../../../testing/stored/given-results.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { withResults } from '../../../testing/stored/with-results.js';
 import { failed } from '../look.js';
 import { readPhrase } from './phrase.js';
 import { filled } from './template.js';
 
 const data = { setting: 'mysql.url', ms: 1500, limit: 2000, tie: false, rows: [2, 2], missing: { users: ['id', 'role'] } };
-const view = viewOf([
-  { where: ({ check, node }) => check === 'revocation' && node === names.nodes[0], verdict: { code: 'refused', data } },
-]);
+const view = withResults(diagnosed(healthy()).view, [failing({ check: 'revocation', node: 'aisbf-1' }, 'refused', data)]);
 const cases = view.cells.filter(failed);
 
 it.each([

@@ -1,0 +1,10 @@
+import type { Check } from '../../src/checks/core/check.js';
+import { allChecks, checkById } from '../../src/checks/registry.js';
+
+/** The checks of these ids, in the order of a run. */
+export function checksNamed(...ids: readonly string[]): readonly Check[] {
+  const unknown = ids.find((id) => checkById(id) === undefined);
+  if (unknown !== undefined)
+    throw new Error(`Failed to find the check ${unknown}: there is none. Please take an id from checks/registry.ts.`);
+  return allChecks.filter(({ id }) => ids.includes(id));
+}
