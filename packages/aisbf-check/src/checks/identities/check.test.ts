@@ -122,6 +122,13 @@ goesRed(identities, [
     data: { status: 500, expected: 403 },
   },
   {
+    fault: 'refused as if it had a token',
+    cell: 'aisbf-3/-/-/-/no-token',
+    code: 'unexpected-status',
+    data: { status: 403, expected: 401, refusal: 'unknown-token' },
+    edits: [instead(isHealthWithoutToken, answered(403, { error: 'Invalid authentication token' }))],
+  },
+  {
     fault: 'refused in foreign words',
     cell: 'aisbf-3/-/-/-/no-token',
     code: 'garbage',

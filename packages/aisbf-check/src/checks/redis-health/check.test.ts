@@ -1,16 +1,19 @@
+import { omit } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import type { Edit } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
 import { goesRed } from '../../../testing/stored/reds.js';
 import { rerun } from '../../../testing/stored/rerun.js';
 import { rewritten } from '../../../testing/stored/store-responses.js';
 import type { StoreWatch } from '../../model/observation.js';
 import { redisHealth } from './check.js';
 
-/** The watch of Redis saw that, beside what it saw in the healthy lab. */
+/** The watch of Redis saw that, beside what it saw in the healthy lab. Of itself Redis says only what is given here. */
 const watching = (seen: Partial<StoreWatch>): readonly Edit[] => [
   rewritten(
     ({ kind }) => kind === 'redis',
-    (response) => (response.kind === 'redis' && response.watch ? { ...response, watch: { ...response.watch, ...seen } } : undefined),
+    (response) =>
+      response.kind === 'redis' && response.watch ? { ...response, watch: { ...omit(response.watch, ['said']), ...seen } } : undefined,
   ),
 ];
 const refused = (words: string): Partial<StoreWatch> => ({
@@ -55,7 +58,7 @@ goesRed(redisHealth, [
     status: 'not-evaluated',
     code: 'withheld',
     cluster: { allow: [] },
-    edits: watching({ ...nothingTried, ...said({}, {}) }),
+    edits: watching(nothingTried),
   },
   {
     fault: 'our account is not let in: that says nothing of the nodes',
@@ -72,6 +75,13 @@ goesRed(redisHealth, [
     code: 'not-permitted',
     data: { denied: ['SET'] },
     stillGreen: ['-/-/-/-/latency'],
+  },
+  {
+    fault: 'our account may not write, and no chat left a key',
+    cell: '-/-/-/-/keys',
+    status: 'not-applicable',
+    code: 'not-permitted',
+    edits: watching({ ...refused(''), writes: { tried: 1, refused: 0, words: [] }, denied: ['SET'] }),
   },
   { fault: 'deleted', ...KEYS, data: { cause: 'deleted', firstAfterMs: 290 }, edits: watching(gone) },
   { fault: 'emptied', record: 'redis-emptied', ...KEYS, data: { cause: 'emptied', gone: 40 } },
@@ -90,12 +100,14 @@ goesRed(redisHealth, [
     stillGreen: ['-/-/-/-/keys'],
     edits: watching({ lost: { times: 9, words: ['connect ECONNREFUSED'] } }),
   },
+  { fault: 'it pauses', record: 'redis-stalls', cell: '-/-/-/-/latency', code: 'responds-late' },
   { fault: 'down', record: 'redis-down', cell: '-/-/-/-/latency', status: 'unknown', code: 'store-unreachable' },
 ]);
 
-test('late replies without a witness blame nobody: this machine may be busy', () => {
+test.each([0, 10_000])('late replies without a witness blame nobody, with %i ms to observe: this machine may be busy', (observeMs) => {
+  const cluster = { limits: { ...healthy().started.cluster.limits, observeMs } };
   // Long after every other probe, so that none is under way beside them.
   const late = [600_000, 601_000, 602_000].map((sentMs) => ({ sentMs, tookMs: 700, blockedMs: 0 }));
-  const { results } = rerun({ checks: [redisHealth], edits: watching({ late, replies: 50 }) });
+  const { results } = rerun({ checks: [redisHealth], cluster, edits: watching({ late, replies: 50 }) });
   expect(results.get('redis-health/-/-/-/-/latency')).toMatchObject({ status: 'pass', data: { late: 3 } });
 });
