@@ -132,25 +132,23 @@ describe.each([1, 2, 3])('the same on %i of five nodes', (many) => {
   });
 });
 
-describe('nodes that each list another rotation', () => {
-  const foundOn = (sick: readonly string[]) =>
-    found(
-      sick.map((node) =>
-        patched(
-          to([node], ({ path }) => path === '/api/rotations'),
-          ({ body }) => ({ body: body.replaceAll('chat-quick', `only-${node}`) }),
-        ),
-      ),
-      ['same-inventory'],
+describe('nodes that each have a rotation under another name', () => {
+  const rotation = 'support-private-rotation';
+  const renamed = (node: string) =>
+    patched(
+      to([node], ({ path }) => path === '/api/rotations'),
+      ({ body }) => ({ body: body.replaceAll(rotation, `only-${node}`) }),
     );
+  const unknown = (sick: readonly string[]) =>
+    instead(
+      to(sick, ({ chat }) => chat?.kind === 'rotation'),
+      answered(400, { detail: `Rotation '${rotation}' not found. Available: []` }),
+    );
+  const foundOn = (sick: readonly string[]) => found([...sick.map(renamed), unknown(sick)], ['same-inventory']);
 
-  it.each([1, 2])('are named, and nothing else, where they are %i of five', (many) => {
+  it.each([1, 2, 3])('are named, and nothing else, where they are %i of five', (many) => {
     const sick = nodes.slice(-many);
     expect(foundOn(sick)).toEqual(sick.map((node) => ({ id: 'node-config-differs', nodes: [node] })));
-  });
-
-  it('cannot be told from the others where they leave no majority', () => {
-    expect(foundOn(nodes.slice(-3))).toEqual([{ id: 'node-config-differs', nodes }]);
   });
 });
 

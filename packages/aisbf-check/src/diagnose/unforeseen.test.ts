@@ -12,7 +12,7 @@ const suspects = (rules: readonly Rule[], view: RunView): readonly string[] =>
   diagnoseFully(view, now, rules).findings.map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join());
 
 const viewOf = (name: string): RunView => diagnosed(stored(name)).view;
-const healthyBut = (given: Given): RunView => withResults(diagnosed(healthy()).view, [given]);
+const healthyBut = (...given: readonly Given[]): RunView => withResults(diagnosed(healthy()).view, given);
 
 describe('without the rule that knows it', () => {
   it('a store that all nodes need is one cause', () => {
@@ -25,6 +25,12 @@ describe('without the rule that knows it', () => {
 
   it('every node by itself is everything', () => {
     expect(suspects([], healthyBut(failing({ check: 'dashboard-session', part: 'honoured' }, 'not-honoured')))).toEqual(['everything *']);
+  });
+
+  it('so are nodes that fail in different checks, where none is left', () => {
+    const some = failing({ check: 'auth-matrix', node: ['aisbf-1', 'aisbf-2'] }, 'unexpected-content');
+    const last = failing({ check: 'same-inventory', node: 'aisbf-3' }, 'unexpected-content');
+    expect(suspects([], healthyBut(some, last))).toEqual(['everything *']);
   });
 
   it('a node that fails at everything does not look like one that reaches no provider', () => {
