@@ -1,170 +1,189 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { judged, wanted } from '../../../testing/checks/judged.js';
-import { answered } from '../../../testing/checks/outcomes.js';
-import { play, Responses } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { CheckContext } from '../core/check.js';
-import type { Responses as Answered } from '../core/judging.js';
+import { judged } from '../../../testing/checks/judged.js';
+import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, http, instead, patched, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import type { Observation, Outcome } from '../../model/observation.js';
+import type { RunRecord } from '../../record/events.js';
+import type { Responses } from '../core/judging.js';
 import { clockSkew } from './check.js';
 
-goesRed('clock-skew', [
+const STARTED_MS = Date.parse(healthy().started.at);
+
+/** What a clock tells so long after the run began, in milliseconds since that beginning; undefined: nothing. */
+type Tells = (atMs: number) => number | undefined;
+const ahead =
+  (ms: number): Tells =>
+  (atMs) =>
+    atMs + ms;
+const stuckAt =
+  (ms: number): Tells =>
+  () =>
+    ms;
+
+function telling({ question, outcome }: Observation, timeMs: number): Outcome {
+  if (question.kind === 'redis') return { kind: 'answered', answer: { kind: 'redis', timeMs } };
+  if (question.kind === 'sql') return { kind: 'answered', answer: { kind: 'sql', rows: [{ ms: String(timeMs) }] } };
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return outcome;
+  const { date: _, ...headers } = outcome.answer.headers;
+  const date = Number.isNaN(timeMs) ? {} : { date: new Date(timeMs).toUTCString() };
+  return { kind: 'answered', answer: { ...outcome.answer, headers: { ...headers, ...date }, headersMs: 5 } };
+}
+
+/** The clocks of these nodes, `redis` or `sql` tell that, and all others the right time: a reading that is repeated needs a time of its own. */
+const clocks =
+  (wrong: Readonly<Record<string, Tells>> = {}): Edit =>
+  (one) => {
+    const tells = wrong[one.question.factors.node ?? one.question.kind] ?? ahead(0);
+    // Recorded readings are moved to the beginning, so that only one that waits is late.
+    const atMs = 'pauseMs' in one.question ? one.atMs : 0;
+    return { atMs, durationMs: 5, outcome: telling(one, STARTED_MS + (tells(atMs) ?? Number.NaN)) };
+  };
+
+const twoNodes = { nodes: healthy().started.cluster.nodes.slice(0, 2) };
+const storesDown = instead(({ kind }) => kind !== 'http', unanswered('store-refused'));
+
+goesRed(clockSkew, [
   {
     fault: 'a node is ten seconds ahead',
-    cell: 'n3/-/-/-/-',
+    cell: 'aisbf-3/-/-/-/-',
     code: 'clock-skewed',
-    data: { against: ['n1', 'n2', 'redis', 'mysql'], tie: false },
-    stillGreen: ['n1/-/-/-/-', '-/-/-/-/redis', '-/-/-/-/mysql'],
-    inject: (w) => (w.node('n3').clockMs = 10_000),
+    data: { against: ['aisbf-1', 'aisbf-2', 'redis', 'mysql'], tie: false },
+    stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/redis', '-/-/-/-/mysql'],
+    edits: [clocks({ 'aisbf-3': ahead(10_000) })],
   },
   {
     fault: 'a node is ten seconds behind',
-    cell: 'n1/-/-/-/-',
+    cell: 'aisbf-1/-/-/-/-',
     code: 'clock-skewed',
-    stillGreen: ['n2/-/-/-/-'],
-    inject: (w) => (w.node('n1').clockMs = -10_000),
+    stillGreen: ['aisbf-2/-/-/-/-'],
+    edits: [clocks({ 'aisbf-1': ahead(-10_000) })],
   },
   {
     fault: 'Redis is a minute ahead',
     cell: '-/-/-/-/redis',
     code: 'clock-skewed',
-    stillGreen: ['n1/-/-/-/-', '-/-/-/-/mysql'],
-    inject: (w) => (w.clocks.redis = 60_000),
+    stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/mysql'],
+    edits: [clocks({ redis: ahead(60_000) })],
   },
   {
     fault: 'of two clocks one is wrong',
-    cell: 'n1/-/-/-/-',
+    cell: 'aisbf-1/-/-/-/-',
     code: 'clock-skewed',
-    data: { against: ['n2'], tie: true },
-    cluster: { nodes: ['n1', 'n2'].map((id) => ({ id, url: `http://${id}` })) },
-    inject: (w) => {
-      Object.assign(w, { redisDown: true, mysqlDown: true });
-      w.node('n2').clockMs = 10_000;
-    },
+    data: { against: ['aisbf-2'], tie: true },
+    cluster: twoNodes,
+    edits: [clocks({ 'aisbf-2': ahead(10_000) }), storesDown],
   },
   {
     fault: 'a node whose server stands still is ten seconds ahead: others are sure',
-    cell: 'n3/-/-/-/-',
+    cell: 'aisbf-3/-/-/-/-',
     code: 'clock-skewed',
-    stillGreen: ['n1/-/-/-/-', '-/-/-/-/redis'],
-    inject: (w) => Object.assign(w.node('n3'), { clockMs: 60_000, dateOldBy: () => 50_000 }),
+    stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/redis'],
+    edits: [clocks({ 'aisbf-3': stuckAt(10_000) })],
   },
   {
     fault: 'a node goes on sending the Date of fifty seconds ago',
-    cell: 'n1/-/-/-/-',
+    cell: 'aisbf-1/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'time-may-be-old' },
-    stillGreen: ['n2/-/-/-/-', '-/-/-/-/mysql'],
-    inject: (w) => (w.node('n1').dateOldBy = (elapsed) => 50_000 + elapsed),
+    stillGreen: ['aisbf-2/-/-/-/-', '-/-/-/-/mysql'],
+    edits: [clocks({ 'aisbf-1': stuckAt(-50_000) })],
   },
   {
     fault: 'every node goes on sending an old Date, none the same',
     cell: '-/-/-/-/redis',
     status: 'unknown',
     code: 'inconclusive',
-    data: { because: 'time-may-be-old', against: ['n1', 'n2', 'n3'] },
-    inject(w) {
-      for (const [nth, id] of ['n1', 'n2', 'n3'].entries()) w.node(id).dateOldBy = (elapsed) => 10_000 * (nth + 4) + elapsed;
-    },
+    data: { because: 'time-may-be-old', against: ['aisbf-1', 'aisbf-2', 'aisbf-3'] },
+    edits: [clocks({ 'aisbf-1': stuckAt(-40_000), 'aisbf-2': stuckAt(-50_000), 'aisbf-3': stuckAt(-60_000) })],
   },
   {
     fault: 'a node sends no Date',
-    cell: 'n2/-/-/-/-',
+    cell: 'aisbf-2/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'no-time' },
-    stillGreen: ['n1/-/-/-/-'],
-    inject: (w) => (w.node('n2').clockMs = undefined),
+    stillGreen: ['aisbf-1/-/-/-/-'],
+    edits: [clocks({ 'aisbf-2': () => undefined })],
   },
   {
     fault: 'a page in front of a node tells a time',
-    cell: 'n2/-/-/-/-',
+    cell: 'aisbf-2/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
-    stillGreen: ['n1/-/-/-/-'],
-    inject: (w) => (w.node('n2').override = () => answered(200, '<html>', { headers: { date: new Date('2026-01-01').toUTCString() } })),
+    stillGreen: ['aisbf-1/-/-/-/-'],
+    edits: [instead(http({ node: 'aisbf-2' }), answered(200, '<html>')), clocks()],
   },
   {
-    fault: 'a node does not answer',
-    cell: 'n2/-/-/-/-',
+    fault: 'a node does not respond',
+    cell: 'aisbf-2/-/-/-/-',
     code: 'no-answer',
-    stillGreen: ['n1/-/-/-/-'],
-    inject: (w) => (w.node('n2').down = true),
+    stillGreen: ['aisbf-1/-/-/-/-'],
+    edits: [instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
   },
   {
-    fault: 'Redis does not answer',
+    fault: 'Redis does not respond',
+    record: 'redis-down',
     cell: '-/-/-/-/redis',
     status: 'unknown',
     code: 'store-unreachable',
-    stillGreen: ['n1/-/-/-/-', '-/-/-/-/mysql'],
-    inject: (w) => (w.redisDown = true),
+    stillGreen: ['lodiceha/-/-/-/-', '-/-/-/-/mysql'],
   },
 ]);
 
-test.each([3000, 4900])('%i ms apart is no fault: a Date header may be two seconds behind', (clockMs) => {
-  const { verdict } = judgeTwo(clockMs, 5);
-  expect(verdict.status).not.toBe('fail');
+/** Two nodes, and no other clock. */
+function ofTwo(...edits: readonly Edit[]) {
+  const { mysql: _mysql, redis: _redis, ...alone } = healthy().started.cluster;
+  const record: RunRecord = { ...healthy(), started: { ...healthy().started, cluster: { ...alone, ...twoNodes } } };
+  const { results, sent } = rerun({ record, checks: [clockSkew], edits });
+  return { result: results.get('clock-skew/aisbf-1/-/-/-/-'), sent };
+}
+
+test.each([3000, 4900])('%i ms apart is no fault: a Date header may be two seconds behind', (ms) => {
+  expect(ofTwo(clocks({ 'aisbf-2': ahead(ms) })).result?.status).toMatch(/^(pass|unknown)$/);
 });
 
-test('slow answers leave it open, and it is asked again until a quick one tells', () => {
-  const { seen, verdict, asks: sends } = judgeTwo(0, 9_000);
-  expect(verdict).toMatchObject({ status: 'unknown', data: { because: 'too-slow' } });
-  expect(sends()).toHaveLength(1);
-  for (const node of ['n1', 'n2']) {
-    const [again] = wanted(clockSkew, { check: 'clock-skew', node }, two(), seen);
-    if (again === undefined) throw new Error('it was not asked again');
-    seen.put(again, answered(200, root, { headers: { date: new Date(0).toUTCString() }, headersMs: 5 }));
-  }
-  expect(sends()).toEqual([]);
-  expect(judged(clockSkew, { check: 'clock-skew', node: 'n1' }, two(), seen)).toMatchObject({ status: 'pass' });
+test('slow responses leave it open, and it is asked again until a quick one tells', () => {
+  const slow = (where: Where): Edit => patched(where, () => ({ headersMs: 9_000 }));
+  expect(ofTwo(clocks(), slow(http())).result).toMatchObject({ status: 'unknown', data: { because: 'too-slow' } });
+  // The first reading of a node is the one that decided the contract.
+  const { result, sent } = ofTwo(
+    clocks(),
+    slow((_, { round }) => round === 0),
+  );
+  expect(result).toMatchObject({ status: 'pass' });
+  expect(sent.map(({ factors }) => factors.node)).toEqual(['aisbf-1', 'aisbf-2']);
 });
 
 test('a server that stood still tells an old time until its next tick, and is not blamed for it', () => {
-  const ctx = context();
-  const world = new World(['n1', 'n2', 'n3']);
-  world.node('n1').dateOldBy = (elapsed) => (elapsed < 1000 ? 42_000 : 0);
-  world.node('n3').dateOldBy = (elapsed) => (elapsed < 1000 ? 52_000 : 0);
-  const { verdicts, asked: sent } = play(ctx, world, [clockSkew]);
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(Array.from(verdicts, () => 'pass'));
+  const oldAtFirst =
+    (ms: number): Tells =>
+    (atMs) =>
+      atMs < 1000 ? atMs - ms : atMs;
+  const { results, sent } = rerun({
+    checks: [clockSkew],
+    edits: [clocks({ 'aisbf-1': oldAtFirst(42_000), 'aisbf-3': oldAtFirst(52_000) })],
+  });
+  expect([...results.values()].map(({ status }) => status)).toEqual(Array(5).fill('pass'));
   expect(sent.flatMap((request) => (request.kind === 'http' && request.pauseMs !== undefined ? [request.factors.node] : []))).toEqual([
-    'n1',
-    'n3',
+    'aisbf-1',
+    'aisbf-3',
   ]);
 });
 
 test('where our own clock was set meanwhile, nobody is said to be apart', () => {
-  const ctx = context();
-  const world = new World(['n1', 'n2', 'n3']);
-  world.clocks.redis = 60_000;
-  const { seen } = play(ctx, world, [clockSkew]);
+  const { ctx, seen } = rerun({ checks: [clockSkew], edits: [clocks({ redis: ahead(60_000) })] });
   const redis = { check: 'clock-skew', part: 'redis' };
   expect(judged(clockSkew, redis, { ...ctx }, seen)).toMatchObject({ status: 'fail', code: 'clock-skewed' });
-  const [first] = [...seen.all()];
+  const first = [...seen.all()].find(({ question }) => question.kind === 'redis');
   if (first === undefined) throw new Error('nothing was seen');
   const earlier = new Date(Date.parse(first.at) - 60_000).toISOString();
-  const set: Answered = {
+  const set: Responses = {
     get: (key) => (key === first.question.key ? { ...first, at: earlier } : seen.get(key)),
     all: () => seen.all(),
   };
   expect(judged(clockSkew, redis, { ...ctx }, set)).toMatchObject({ status: 'unknown', data: { because: 'own-clock-set', setMs: 60_000 } });
 });
-
-const root = { message: 'AI Proxy Server is running', providers: [], rotations: [], autoselect: [] };
-const { mysql: _mysql, redis: _redis, ...alone } = context().cluster;
-const cluster = { ...alone, nodes: ['n1', 'n2'].map((id) => ({ id, url: `http://${id}` })) };
-/** Of a run of its own: what test cases share is kept by the context. */
-const two = (): CheckContext => ({ ...context(), cluster });
-
-function judgeTwo(clockMs: number, headersMs: number) {
-  const seen = new Responses();
-  for (const node of ['n1', 'n2']) {
-    const [request] = wanted(clockSkew, { check: 'clock-skew', node }, two(), seen);
-    if (request === undefined) throw new Error('nothing was asked');
-    const date = new Date(node === 'n2' ? clockMs : 0).toUTCString();
-    seen.put(request, answered(200, root, { headers: { date }, headersMs }));
-  }
-  const testCase = { check: 'clock-skew', node: 'n1' };
-  return { seen, verdict: judged(clockSkew, testCase, two(), seen), asks: () => wanted(clockSkew, testCase, two(), seen) };
-}

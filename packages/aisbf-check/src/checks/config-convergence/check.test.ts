@@ -1,150 +1,182 @@
 import { expect, test } from 'vitest';
 import { alice, baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { HttpRequest } from '../../model/probe-request.js';
-import { checkById } from '../registry.js';
+import { type Edit, http, httpOf, instead, sql } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import type { ConvergenceResponse, Outcome } from '../../model/observation.js';
+import type { Step } from '../../model/probe-request.js';
+import { sameUserConfig } from '../same-user-config/check.js';
 import { configConvergence } from './check.js';
 
-const at = (node: string): string => `${node}/alice/-/-/-`;
-const N = at('n3');
-const others = [at('n1'), at('n2')];
-const isSave = ({ method, path }: HttpRequest): boolean => method === 'POST' && path === '/dashboard/api/rotation';
-const isRemoval = ({ method }: HttpRequest): boolean => method === 'DELETE';
-const isListing = ({ path }: HttpRequest): boolean => path.endsWith('/alice/models');
+const [A, B, C] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const at = (node: string): string => `${node}/probe/-/-/-`;
+const others = [at(A), at(B)];
+const checks = [configConvergence];
 
-goesRed('config-convergence', [
+type Made = ConvergenceResponse['changes'][number];
+
+/** One change of the series that is saved on aisbf-1 comes to that. */
+const changed =
+  (name: string, change: (made: Made) => Partial<Made>): Edit =>
+  ({ question, outcome }) => {
+    if (!question.key.includes(`dashboard of ${A}`) || outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence')
+      return undefined;
+    const changes = outcome.answer.changes.map((made) => (made.name === name ? { ...made, ...change(made) } : made));
+    return { outcome: { kind: 'answered', answer: { ...outcome.answer, changes } } };
+  };
+
+/** That node (left out: the database) did not show the change within the five seconds. */
+const notShown = (name: string, node?: string): Edit =>
+  changed(name, ({ watched }) => ({
+    watched: watched.map((one) => (one.node === node ? { ...(node && { node }), asked: 9, lastMs: 5000 } : one)),
+  }));
+
+const saveGets = (made: Outcome): readonly Edit[] => [changed('saved', () => ({ made, watched: [] }))];
+
+/** What aisbf-3 returns for every listing, instead of showing that change. */
+const listing = (name: string, outcome: Outcome): readonly Edit[] => [
+  notShown(name, C),
+  instead(http({ node: C, path: '/api/u/probe/models' }), outcome),
+];
+const EMPTY = answered(200, { object: 'list', data: [] });
+
+/** The listing in which aisbf-3 showed the saved rotation. */
+const withRotation = healthy().observations.find(
+  (one) => one.question.factors.node === C && httpOf(one)?.body.includes('"rotation/aisbf-check-') === true,
+);
+
+const refusesLogin = (node: string): Edit =>
+  instead(
+    http({ node, path: /^\/dashboard/ }),
+    answered(303, '', { headers: { location: '/dashboard/login?error=Invalid%20username%20or%20password' } }),
+  );
+
+goesRed(configConvergence, [
   {
     fault: 'a copy of the database',
-    cell: N,
+    cell: at(C),
     code: 'change-not-seen',
-    data: { change: 'saved', withinMs: 5000, savedOn: 'n1' },
+    data: { change: 'saved', withinMs: 5000, savedOn: A },
     stillGreen: others,
-    inject: (w) => (w.node('n3').db = 'clone'),
+    edits: listing('saved', EMPTY),
   },
   {
     fault: 'the first node saves into a copy: it is the one to blame, and the next is saved on',
-    cell: at('n1'),
+    cell: at(A),
     code: 'change-not-seen',
     data: { change: 'saved', stored: false },
-    stillGreen: [at('n2'), N],
-    inject: (w) => (w.node('n1').db = 'clone'),
+    stillGreen: [at(B), at(C)],
+    edits: [notShown('saved')],
   },
   {
     fault: 'the first node removes from a copy: nobody else can show it, and the next is saved on',
-    cell: at('n1'),
+    cell: at(A),
     code: 'change-not-seen',
     data: { change: 'removed', stored: false },
-    stillGreen: [at('n2'), N],
-    inject: (w) => (w.node('n1').override = (q) => (isRemoval(q) ? answered(200, { success: true }) : undefined)),
+    stillGreen: [at(B), at(C)],
+    edits: [notShown('removed')],
   },
   {
     fault: 'it keeps what it once listed, whatever it is told',
-    cell: N,
+    record: 'node-keeps-user-config@aisbf-3',
+    cell: 'xilokimu/dipemuva/-/-/-',
     code: 'change-not-seen',
     data: { change: 'saved' },
-    stillGreen: others,
-    inject: (w) => Object.assign(w.node('n3'), { ignoresReload: true, listed: [] }),
+    stillGreen: ['lokiguha/dipemuva/-/-/-', 'guwebalo/dipemuva/-/-/-'],
   },
   {
     fault: 'it keeps what it listed meanwhile',
-    cell: N,
+    cell: at(C),
     code: 'change-not-seen',
     data: { change: 'removed' },
     stillGreen: others,
-    inject: (w) => (w.node('n3').ignoresReload = true),
+    edits: listing('removed', withRotation?.outcome ?? EMPTY),
   },
   {
     fault: 'it lists what it listed before, and could not be made to look again',
-    cell: N,
+    cell: at(C),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'config-frozen' },
     stillGreen: others,
-    inject: (w) => Object.assign(w.node('n3'), { refusesLogin: true, listed: [] }),
+    edits: [...listing('saved', EMPTY), refusesLogin(C)],
   },
   {
     fault: 'the token is unknown there',
-    cell: N,
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/dipemuva/-/-/-',
     code: 'refused',
     data: { refusal: 'unknown-token' },
-    stillGreen: others,
-    inject: (w) => (w.node('n3').db = 'empty'),
+    stillGreen: ['lokiguha/dipemuva/-/-/-', 'xilokimu/dipemuva/-/-/-'],
   },
   {
     fault: 'a listing of something else',
-    cell: N,
+    cell: at(C),
     code: 'garbage',
     stillGreen: others,
-    inject: (w) => (w.node('n3').override = (q) => (isListing(q) ? answered(200, { data: 'none' }) : undefined)),
+    edits: listing('saved', answered(200, { data: 'none' })),
   },
   {
     fault: 'an error',
-    cell: N,
+    cell: at(C),
     code: 'unexpected-status',
     data: { status: 500 },
     stillGreen: others,
-    inject: (w) => (w.node('n3').override = (q) => (isListing(q) ? answered(500, 'Internal Server Error') : undefined)),
+    edits: listing('saved', answered(500, 'Internal Server Error')),
   },
-  { fault: 'down', cell: N, code: 'no-answer', stillGreen: others, inject: (w) => (w.node('n3').down = true) },
+  {
+    fault: 'down',
+    record: 'node-down@aisbf-2',
+    cell: 'guwebalo/dipemuva/-/-/-',
+    code: 'no-answer',
+    stillGreen: ['lokiguha/dipemuva/-/-/-', 'xilokimu/dipemuva/-/-/-'],
+  },
   {
     fault: 'the first node does not save',
-    cell: at('n1'),
+    cell: at(A),
     code: 'unexpected-status',
     data: { status: 500 },
-    stillGreen: [at('n2'), N],
-    inject: (w) => (w.node('n1').override = (q) => (isSave(q) ? answered(500, { success: false, error: 'no' }) : undefined)),
+    stillGreen: [at(B), at(C)],
+    edits: saveGets(answered(500, { success: false, error: 'no' })),
   },
-  {
-    fault: 'the first node says something else to a save',
-    cell: at('n1'),
-    code: 'garbage',
-    inject: (w) => (w.node('n1').override = (q) => (isSave(q) ? answered(200, '<html>') : undefined)),
-  },
+  { fault: 'the first node says something else to a save', cell: at(A), code: 'garbage', edits: saveGets(answered(200, '<html>')) },
   {
     fault: 'the first node dies of the save',
-    cell: at('n1'),
+    cell: at(A),
     code: 'no-answer',
-    stillGreen: [at('n2'), N],
-    inject: (w) => (w.node('n1').override = (q) => (isSave(q) ? unanswered('reset') : undefined)),
+    stillGreen: [at(B), at(C)],
+    edits: saveGets(unanswered('reset')),
   },
-  {
-    fault: 'nobody is let in',
-    cell: N,
-    status: 'not-evaluated',
-    code: 'need-missing',
-    inject: (w) => {
-      for (const node of Object.values(w.nodes)) node.refusesLogin = true;
-    },
-  },
-  { fault: 'MySQL down', cell: N, status: 'unknown', code: 'store-unreachable', inject: (w) => (w.mysqlDown = true) },
-  {
-    fault: 'nothing may be changed',
-    cell: N,
-    status: 'not-evaluated',
-    code: 'withheld',
-    cluster: { allow: ['spends'] },
-    inject: () => undefined,
-  },
+  { fault: 'nobody is let in', cell: at(C), status: 'not-evaluated', code: 'need-missing', edits: [A, B, C].map(refusesLogin) },
+  { fault: 'MySQL down', record: 'mysql-down', cell: 'lodibadi/celoxidi/-/-/-', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'nothing may be changed', cell: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
 test('one save serves all nodes, nothing of it is left, and no node keeps it', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.saved['prod'] = ['aisbf-check-000-old', 'mine-old-and-good'];
-  const { asked: sent, verdicts } = play(context(), world, [configConvergence]);
-  expect(sent.filter(({ kind }) => kind === 'convergence')).toHaveLength(1);
-  expect([...verdicts.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
-  // The leftover of a killed run went with it, what is not ours did not.
-  expect(world.saved['prod']).toEqual(['mine-old-and-good']);
-  for (const node of Object.values(world.nodes)) expect(node.listed).toBeUndefined();
+  const leftover = instead(sql(/rotation_id LIKE/), { kind: 'answered', answer: { kind: 'sql', rows: [{ id: 'aisbf-check-000-old' }] } });
+  const { sent, results } = rerun({ checks, edits: [leftover] });
+  expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
+  const [series, ...more] = sent.filter((one) => one.kind === 'convergence');
+  expect(more).toEqual([]);
+  const said = (steps: readonly Step[] = []) => steps.map((step) => (step.kind === 'http' ? `${step.method} ${step.path}` : step.sql));
+  // The leftover of a killed run goes with it. What is not ours is not looked for.
+  expect(sent.find((one) => one.kind === 'sql' && one.sql.includes('LIKE'))).toMatchObject({ params: ['aisbf-check-%', 'probe'] });
+  expect(said(series?.setup)).toEqual(['DELETE /dashboard/api/rotation/aisbf-check-000-old']);
+  const save = series?.changes[0]?.make;
+  const saved = save?.kind === 'http' ? JSON.parse(JSON.stringify(save.body)).rotation_id : undefined;
+  expect(said(series?.teardown)).toEqual([`DELETE /dashboard/api/rotation/${saved}`]);
+  expect(series?.afterwards).toMatchObject([A, B, C].map((id) => ({ to: { id }, path: '/dashboard/user/reload-config' })));
 });
 
 test('a listing before it changes nothing: the nodes are made to look again', () => {
-  const checks = ['same-user-config', 'config-convergence'].flatMap((id) => checkById(id) ?? []);
-  const { verdicts } = play(context(), new World(['n1', 'n2', 'n3']), checks);
-  expect([...verdicts.values()].filter(({ status }) => status !== 'pass')).toEqual([]);
+  const { sent, results } = rerun({ checks: [sameUserConfig, configConvergence] });
+  expect([...results.values()].filter(({ status }) => status !== 'pass')).toEqual([]);
+  const watchers = sent.flatMap((one) => (one.kind === 'convergence' ? one.changes.flatMap((change) => change.watchers) : []));
+  expect(watchers.filter(({ node }) => node !== undefined)).toMatchObject(
+    [A, B, C, A, B, C].map((id) => ({ node: id, first: [{ to: { id }, path: '/dashboard/user/reload-config' }] })),
+  );
 });
 
 test('without an account of a declared user it has no subject, nor in production', () => {
@@ -157,6 +189,11 @@ test('without an account of a declared user it has no subject, nor in production
 });
 
 test('passwords are named, never written', () => {
-  const { asked: sent } = play(context(), new World(['n1', 'n2', 'n3']), [configConvergence]);
+  // An account whose password has a value: a record holds none.
+  const dashboards = (baseCluster.dashboards ?? [])
+    .slice(0, 1)
+    .map((account) => ({ ...account, id: 'probe-dashboard', username: 'probe' }));
+  const { sent } = rerun({ checks, cluster: { dashboards } });
+  expect(sent.some(({ kind }) => kind === 'convergence')).toBe(true);
   expect(JSON.stringify(sent)).not.toContain('value of');
 });

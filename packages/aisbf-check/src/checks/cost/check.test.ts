@@ -1,24 +1,27 @@
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { DIRECT, limited, limitReds } from '../../../testing/checks/limit-reds.js';
-import { answered } from '../../../testing/checks/outcomes.js';
+import { http, patched } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { DIRECT, limited, limitReds } from '../../../testing/stored/route-limits.js';
+import { cost } from './check.js';
 
-const withoutUsage = {
-  id: 'c-1',
-  object: 'chat.completion',
-  created: 1,
-  model: 'm1',
-  choices: [{ index: 0, message: { role: 'assistant', content: 'ok' }, finish_reason: 'stop' }],
-};
+/** Every completion says this of its tokens. */
+const costing = (usage: object | undefined) =>
+  patched(http({ chat: true }), ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), usage }) }));
 
-goesRed('cost', [
-  ...limitReds({ code: 'too-expensive', tight: { maxTokens: 4 }, wide: { maxTokens: 50 }, data: { tokens: 5, max: 4 } }),
+goesRed(cost, [
+  ...limitReds({
+    code: 'too-expensive',
+    measured: costing({ prompt_tokens: 2, completion_tokens: 3, total_tokens: 5 }),
+    tight: { maxTokens: 4 },
+    wide: { maxTokens: 50 },
+    data: { tokens: 5, max: 4 },
+  }),
   {
-    fault: 'an answer that does not say what it cost',
+    fault: 'a response that does not say what it cost',
     cell: DIRECT,
     status: 'not-applicable',
     code: 'inconclusive',
     data: { because: 'no-usage' },
     cluster: limited({ maxTokens: 50 }),
-    inject: (w) => (w.node('n3').override = ({ chat }) => (chat === undefined ? undefined : answered(200, withoutUsage))),
+    edits: [costing(undefined)],
   },
 ]);

@@ -1,104 +1,108 @@
 import { expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
+import { context } from '../../../testing/checks/context.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { type Edit, http, instead } from '../../../testing/stored/edits.js';
+import { labOf } from '../../../testing/stored/other-sizes.js';
+import { goesRed, type Red } from '../../../testing/stored/reds.js';
+import { oddities, rerun } from '../../../testing/stored/rerun.js';
 import { dashboardSession } from './check.js';
 
-const honoured = (node: string): string => `${node}/desk/-/-/honoured`;
+const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+const honoured = (node: string): string => `${node}/dashboard/-/-/honoured`;
+const login = (node: string): string => `${node}/dashboard/-/-/login`;
+const sendsTo = (location: string) => answered(303, '', { headers: { location } });
 
-goesRed('dashboard-session', [
-  ...['n1', 'n2', 'n3'].map((odd) => ({
-    fault: `${odd} has a secret of its own`,
-    cell: honoured(odd),
-    code: 'session-refused' as const,
-    data: { honours: [odd], anchors: ['n1', 'n2', 'n3'] },
-    stillGreen: ['n1', 'n2', 'n3'].filter((node) => node !== odd).map(honoured),
-    inject: (w: World) => {
-      w.node(odd).sessionSecret = 'own';
-    },
-  })),
+/** These nodes refuse the sessions of all others, and all others refuse theirs. */
+const apart = (...odd: readonly string[]): Edit =>
+  instead((request) => {
+    if (request.kind !== 'http' || !request.path.endsWith('/stats')) return false;
+    const ends = [request.factors.node, request.jar?.split(' ').at(-1)];
+    return ends[0] !== ends[1] && odd.some((node) => ends.includes(node));
+  }, sendsTo('/dashboard/login'));
+
+const refusesLogin = (node: string): Edit =>
+  instead(http({ node, path: '/dashboard/login' }), sendsTo('/dashboard/login?error=Invalid%20username%20or%20password'));
+
+goesRed(dashboardSession, [
+  ...NODES.map(
+    (odd): Red => ({
+      fault: `${odd} has a secret of its own`,
+      cell: honoured(odd),
+      code: 'session-refused',
+      data: { honours: [odd], anchors: NODES },
+      stillGreen: NODES.filter((node) => node !== odd).map(honoured),
+      edits: [apart(odd)],
+    }),
+  ),
   {
     fault: 'a fourth node that gave no session to be shown, with a secret of its own',
-    cell: honoured('n4'),
+    record: 'healthy@3',
+    cell: honoured('aisbf-4'),
     code: 'session-refused',
     data: { honours: [] },
-    stillGreen: [honoured('n1'), 'n4/desk/-/-/login'],
-    cluster: { nodes: [...baseCluster.nodes, { id: 'n4', url: 'http://n4' }] },
-    inject: (w) => (w.node('n4').sessionSecret = 'own'),
+    stillGreen: [honoured('aisbf-1'), login('aisbf-4')],
+    edits: [apart('aisbf-4')],
   },
-  {
-    fault: 'each has a secret of its own',
-    cell: honoured('n2'),
-    code: 'differs-no-majority',
-    inject: (w) => {
-      for (const [name, node] of Object.entries(w.nodes)) node.sessionSecret = name;
-    },
-  },
+  { fault: 'each has a secret of its own', cell: honoured('aisbf-2'), code: 'differs-no-majority', edits: [apart(...NODES)] },
   {
     fault: 'of two nodes each has its own',
-    cell: honoured('n1'),
+    record: 'healthy@2',
+    cell: honoured('aisbf-1'),
     code: 'differs-no-majority',
-    cluster: { nodes: baseCluster.nodes.slice(0, 2) },
-    inject: (w) => (w.node('n2').sessionSecret = 'own'),
+    edits: [apart('aisbf-2')],
   },
   {
     fault: 'the account is refused on one node',
-    cell: 'n1/desk/-/-/login',
+    cell: login('aisbf-1'),
     code: 'login-failed',
-    stillGreen: ['n2/desk/-/-/login', honoured('n1')],
-    inject: (w) => (w.node('n1').refusesLogin = true),
+    stillGreen: [login('aisbf-2'), honoured('aisbf-1')],
+    edits: [refusesLogin('aisbf-1')],
   },
   {
     fault: 'the account is refused everywhere',
-    cell: honoured('n1'),
+    cell: honoured('aisbf-1'),
     status: 'not-evaluated',
     code: 'need-missing',
-    inject: (w) => {
-      for (const node of Object.values(w.nodes)) node.refusesLogin = true;
-    },
+    edits: NODES.map(refusesLogin),
   },
   {
     fault: 'the statistics fail',
-    cell: honoured('n3'),
+    cell: honoured('aisbf-3'),
     code: 'unexpected-status',
     data: { status: 500 },
-    stillGreen: [honoured('n1')],
-    inject: (w) => (w.node('n3').override = (q) => (q.path.endsWith('/stats') ? answered(500, 'Internal Server Error') : undefined)),
+    stillGreen: [honoured('aisbf-1')],
+    edits: [instead(http({ node: 'aisbf-3', path: /\/stats$/ }), answered(500, 'Internal Server Error'))],
   },
   {
     fault: 'sent on to another site',
-    cell: 'n3/desk/-/-/login',
+    cell: login('aisbf-3'),
     code: 'garbage',
-    inject: (w) =>
-      (w.node('n3').override = (q) =>
-        q.method === 'POST' ? answered(303, '', { headers: { location: 'https://elsewhere.example/' } }) : undefined),
+    edits: [instead(http({ node: 'aisbf-3', method: 'POST' }), sendsTo('https://elsewhere.example/'))],
   },
 ]);
 
 test('the number of requests grows with the nodes, not with their square', () => {
-  const nodes = Array.from({ length: 9 }, (_, index) => ({ id: `n${index}`, url: `http://n${index}` }));
-  const dashboards = (baseCluster.dashboards ?? []).slice(0, 1);
-  const { asked: sent } = play(context({ nodes, dashboards }), new World(nodes.map(({ id }) => id)), [dashboardSession]);
-  expect(sent.length).toBe(9 + 9 * 3);
-  expect(sent.every(({ effect }) => effect === 'read')).toBe(true);
-  expect(JSON.stringify(sent)).not.toContain('value of');
+  const { cluster, edits } = labOf(9);
+  // An account whose password has a value: a record holds none.
+  const dashboards = (context().cluster.dashboards ?? []).slice(0, 1).map((account) => ({ ...account, id: 'dashboard' }));
+  const run = rerun({ checks: [dashboardSession], cluster: { ...cluster, dashboards }, edits });
+  expect(oddities(run)).toEqual([]);
+  expect(run.sent.length).toBe(9 + 9 * 3);
+  expect(run.sent.every(({ effect }) => effect === 'read')).toBe(true);
+  expect(JSON.stringify(run.sent)).not.toContain('value of');
 });
 
 test('without an account, or with one node, it has no subject', () => {
   const { dashboards: _, ...without } = context().cluster;
   expect(dashboardSession.notApplicable({ ...context(), cluster: without })).toMatch(/kind dashboard/);
-  expect(dashboardSession.notApplicable(context({ nodes: baseCluster.nodes.slice(0, 1) }))).toMatch(/two nodes/);
+  expect(dashboardSession.notApplicable(context({ nodes: without.nodes.slice(0, 1) }))).toMatch(/two nodes/);
 });
 
 test('a dashboard that is closed on every node is not tested, and one that is closed on a single node is a failure', () => {
   const closing = (nodes: readonly string[]) => {
-    const world = new World(['n1', 'n2', 'n3']);
-    for (const node of nodes)
-      world.node(node).override = (q) => (q.path.startsWith('/dashboard') ? answered(403, '<html>403 Forbidden</html>') : undefined);
-    return play(context(), world, [dashboardSession]).verdicts;
+    const edits = nodes.map((node) => instead(http({ node, path: /^\/dashboard/ }), answered(403, '<html>403 Forbidden</html>')));
+    return rerun({ checks: [dashboardSession], edits }).results;
   };
-  expect(new Set([...closing(['n1', 'n2', 'n3']).values()].map(({ status }) => status))).toEqual(new Set(['not-applicable']));
-  expect(closing(['n2']).get('dashboard-session/n2/desk/-/-/login')).toMatchObject({ status: 'fail', code: 'unexpected-status' });
+  expect(new Set([...closing(NODES).values()].map(({ status }) => status))).toEqual(new Set(['not-applicable']));
+  expect(closing(['aisbf-2']).get(`dashboard-session/${login('aisbf-2')}`)).toMatchObject({ status: 'fail', code: 'unexpected-status' });
 });

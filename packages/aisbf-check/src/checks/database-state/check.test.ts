@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { type Edit, http, instead, patched, sql, taking, type Where } from '../../../testing/stored/edits.js';
+import { healthy, stored } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { type RerunOptions, rerun } from '../../../testing/stored/rerun.js';
 import type { ErrorClass, Outcome, Row } from '../../model/observation.js';
-import type { SqlRequest } from '../../model/probe-request.js';
 import { identities } from '../identities/check.js';
-import { tablesIn } from '../probes/sql.js';
-import { checkById } from '../registry.js';
+import { nodeHealth } from '../node-health/check.js';
+import { revocation } from '../revocation/check.js';
+import { sharedDatabase } from '../shared-database/check.js';
 import { databaseState } from './check.js';
 
 const rows = (given: readonly Row[], times: { tookMs?: number; connectMs?: number } = {}): Outcome => ({
@@ -23,20 +23,19 @@ const refused = (errorClass: ErrorClass, setting = 'mysql.url'): Outcome => ({
 });
 const variable = (name: string, value: string | number): Row => ({ Variable_name: name, Value: String(value) });
 
-const reads =
-  (table: string) =>
-  ({ sql }: SqlRequest): Outcome | undefined =>
-    tablesIn(sql).includes(table) ? refused('store-locked') : undefined;
+/** A counter of the server at the beginning of the run and at its end. */
+const counting = (name: string, first: number, last: number): Edit =>
+  instead(sql(/^SHOW GLOBAL STATUS/), ({ question }) => rows([variable(name, question.key.includes('first reading') ? first : last)]));
 
-const isFirst = ({ key }: SqlRequest): boolean => key.includes('first reading');
+const resultOf = (part: string, options: RerunOptions) => rerun(options).results.get(`database-state/-/-/-/-/${part}`);
 
-goesRed('database-state', [
+goesRed(databaseState, [
   {
-    fault: 'it refuses an account for want of connections',
+    fault: 'it refuses one statement of an account for want of connections',
     cell: '-/-/-/-/connections',
     code: 'connection-limit',
     data: { message: 'its own words', setting: 'mysql.url' },
-    inject: (w) => (w.saysOfSql = ({ sql }) => (sql.startsWith('SELECT t.id') ? refused('store-connection-limit') : undefined)),
+    edits: [instead(sql(/^SELECT t\.id/), refused('store-connection-limit'))],
   },
   {
     fault: 'it refused other clients meanwhile, and none of ours',
@@ -44,27 +43,21 @@ goesRed('database-state', [
     code: 'connection-limit',
     data: { refused: 4 },
     stillGreen: ['-/-/-/-/locks', '-/-/-/-/writable', '-/-/-/-/speed'],
-    inject: (w) =>
-      (w.saysOfSql = (request) =>
-        request.sql.startsWith('SHOW GLOBAL STATUS')
-          ? rows([variable('Connection_errors_max_connections', isFirst(request) ? 3 : 7)])
-          : undefined),
+    edits: [counting('Connection_errors_max_connections', 3, 7)],
   },
   {
     fault: 'a table is locked',
+    record: 'mysql-table-locked@users',
     cell: '-/-/-/-/locks',
     code: 'table-locked',
-    data: { tables: ['users'], blocksReads: true, message: 'its own words' },
+    data: {
+      tables: ['users'],
+      blocksReads: true,
+      message: 'Lock wait timeout exceeded; try restarting transaction (ER_LOCK_WAIT_TIMEOUT)',
+    },
     stillGreen: ['-/-/-/-/connections'],
-    inject: (w) => (w.saysOfSql = reads('users')),
   },
-  {
-    fault: 'it does not respond',
-    cell: '-/-/-/-/locks',
-    status: 'unknown',
-    code: 'store-unreachable',
-    inject: (w) => (w.mysqlDown = true),
-  },
+  { fault: 'it does not respond', record: 'mysql-down', cell: '-/-/-/-/locks', status: 'unknown', code: 'store-unreachable' },
   {
     fault: 'it is read-only, and nobody tried to write',
     cell: '-/-/-/-/writable',
@@ -72,17 +65,19 @@ goesRed('database-state', [
     code: 'withheld',
     cluster: { allow: [] },
     stillGreen: ['-/-/-/-/connections'],
-    inject: (w) => (w.saysOfSql = ({ sql }) => (sql.startsWith('SHOW GLOBAL VARIABLES') ? rows([variable('read_only', 'ON')]) : undefined)),
+    edits: [instead(sql(/^SHOW GLOBAL VARIABLES/), rows([variable('read_only', 'ON')]))],
   },
 ]);
 
 test('refused writes are found in what other checks send: read-only, and rows that are locked', () => {
-  const caseOf = (part: string, errorClass: ErrorClass) => {
-    const world = new World(['n1', 'n2', 'n3']);
-    world.saysOfSql = ({ account, sql }) =>
-      account === 'write' && !sql.startsWith('SELECT') ? refused(errorClass, 'mysql.writeUrl') : undefined;
-    return play(context(), world).verdicts.get(`database-state/-/-/-/-/${part}`);
-  };
+  // A probe whose first statement is refused comes to that refusal.
+  const writes: Where = (request) =>
+    (request.kind === 'bracket' || request.kind === 'convergence') && request.setup.some(({ kind }) => kind === 'sql');
+  const caseOf = (part: string, errorClass: ErrorClass) =>
+    resultOf(part, {
+      checks: [databaseState, sharedDatabase, revocation],
+      edits: [instead(writes, refused(errorClass, 'mysql.writeUrl'))],
+    });
   expect(caseOf('writable', 'store-read-only')).toMatchObject({ status: 'fail', code: 'read-only', data: { setting: 'mysql.writeUrl' } });
   expect(caseOf('locks', 'store-locked')).toMatchObject({
     code: 'table-locked',
@@ -90,66 +85,69 @@ test('refused writes are found in what other checks send: read-only, and rows th
   });
 });
 
-/** MySQL stands still for seven tenths of every second, and so do nodes that need it. */
-function stalling(needsIt: boolean): ReturnType<typeof play> {
-  const ctx = context();
-  const world = new World(['n1', 'n2', 'n3']);
-  const leftMs = (): number => Math.max(2, 700 - (world.elapsedMs % 1000));
-  world.saysOfSql = ({ sql }) =>
-    sql.startsWith('SELECT t.id FROM user_api_tokens t') ? rows([{ id: 1 }], { tookMs: leftMs() }) : undefined;
-  world.took = ({ bearer, chat }) => {
-    const waits = needsIt && chat === undefined && bearer.kind === 'identity' && bearer.id !== 'ops';
-    const ms = waits ? leftMs() : 5;
-    // One request after the other.
-    world.wait(37);
-    return ms;
-  };
-  return play(ctx, world, [databaseState, ...['identities', 'revocation', 'node-health'].flatMap((id) => checkById(id) ?? [])]);
-}
-
 test.each([
-  ['and nodes wait for it', true, { status: 'fail', code: 'slow', data: { stalls: true } }],
-  ['and no node waits for it', false, { status: 'pass' }],
-])('MySQL stalls every second, %s', (_, needsIt, result) => {
-  expect(stalling(needsIt).verdicts.get('database-state/-/-/-/-/speed')).toMatchObject(result);
+  ['and nodes wait for it', [], { status: 'fail', code: 'slow', data: { stalls: true } }],
+  ['and no node waits for it', [taking(http(), 5)], { status: 'pass' }],
+])('MySQL stalls again and again, %s', (_, edits, result) => {
+  const checks = [databaseState, identities, revocation, nodeHealth];
+  expect(resultOf('speed', { record: stored('mysql-stalls'), checks, edits })).toMatchObject(result);
+});
+
+const SPEED = sql(/^SELECT 1 AS one$/);
+
+test('responses that name no times are not slow', () => {
+  expect(resultOf('speed', { checks: [databaseState], edits: [instead(SPEED, rows([{ one: 1 }]))] })).toMatchObject({
+    status: 'pass',
+    data: { ms: 0 },
+  });
+});
+
+test('a run that does not observe finds stalls by the requests that were late', () => {
+  const record = stored('mysql-stalls');
+  const cluster = { limits: { ...record.started.cluster.limits, observeMs: 0 } };
+  expect(resultOf('speed', { record, cluster, checks: [databaseState, identities, revocation, nodeHealth] })).toMatchObject({
+    code: 'slow',
+    data: { stalls: true },
+  });
+});
+
+test("without the nodes' account, a locked table is found with the one that reads", () => {
+  const { url = expect.unreachable() } = healthy().started.cluster.mysql ?? {};
+  const edits = [instead(sql(), rows([])), instead(sql(/\b(FROM|JOIN) users\b/), refused('store-locked'))];
+  expect(resultOf('locks', { checks: [databaseState], cluster: { mysql: { url } }, edits })).toMatchObject({
+    code: 'table-locked',
+    data: { tables: ['users'] },
+  });
 });
 
 test('one slow connection is one moment of the server, or of this machine', () => {
-  const world = new World(['n1', 'n2', 'n3']);
   let logins = 0;
-  world.saysOfSql = ({ sql, fresh }) =>
-    sql === 'SELECT 1 AS one' ? rows([{ one: 1 }], { tookMs: 2, connectMs: fresh === true && logins++ > 0 ? 5 : 700 }) : undefined;
-  const { verdicts } = play(context(), world, [databaseState]);
-  expect(verdicts.get('database-state/-/-/-/-/speed')?.status).toBe('pass');
+  const firstIsSlow = instead(SPEED, ({ question }) =>
+    rows([{ one: 1 }], { tookMs: 2, connectMs: question.kind === 'sql' && question.fresh === true && logins++ > 0 ? 5 : 700 }),
+  );
+  expect(resultOf('speed', { checks: [databaseState], edits: [firstIsSlow] })?.status).toBe('pass');
+  expect(logins).toBe(2);
 });
 
 test.each([
   ['nodes wait for it', 800, 'fail'],
   ['nodes do not: only the way from here is long', 5, 'not-applicable'],
-])('slow connections, and %s', (_, lookUpMs, status) => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.saysOfSql = ({ sql }) => (sql === 'SELECT 1 AS one' ? rows([{ one: 1 }], { tookMs: 2, connectMs: 700 }) : undefined);
-  const refusal = { error: 'User tokens cannot access global endpoints.' };
-  for (const node of Object.values(world.nodes))
-    node.override = ({ bearer }) =>
-      bearer.kind === 'wrong' || (bearer.kind === 'identity' && bearer.id !== 'ops')
-        ? answered(403, refusal, { headersMs: lookUpMs })
-        : undefined;
-  const identities = checkById('identities');
-  const { verdicts } = play(context(), world, [databaseState, ...(identities === undefined ? [] : [identities])]);
-  expect(verdicts.get('database-state/-/-/-/-/speed')?.status).toBe(status);
+])('slow connections, and %s', (_, headersMs, status) => {
+  const needsLookUp: Where = (request) =>
+    request.kind === 'http' && (request.bearer.kind === 'wrong' || (request.bearer.kind === 'identity' && request.bearer.id !== 'ops'));
+  const edits = [instead(SPEED, rows([{ one: 1 }], { tookMs: 2, connectMs: 700 })), patched(needsLookUp, () => ({ headersMs }))];
+  expect(resultOf('speed', { checks: [databaseState, identities], edits })?.status).toBe(status);
 });
 
 test.each([
-  ['Com_kill', 50, ['n1', 'n2'], 'connections-killed'],
-  ['Max_statement_time_exceeded', 50, ['n1', 'n2'], 'statements-aborted'],
+  ['Com_kill', 50, ['aisbf-1', 'aisbf-2'], 'connections-killed'],
+  ['Max_statement_time_exceeded', 50, ['aisbf-1', 'aisbf-2'], 'statements-aborted'],
   ['Com_kill', 50, [], 'ok'],
-  ['Com_kill', 1, ['n1', 'n2'], 'ok'],
-])('%s rises by %i while %j fail: %s', (name, rise, failing, code) => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.saysOfSql = (request) =>
-    request.sql.startsWith('SHOW GLOBAL STATUS') ? rows([variable(name, isFirst(request) ? 900 : 900 + rise)]) : undefined;
+  ['Com_kill', 1, ['aisbf-1', 'aisbf-2'], 'ok'],
+])('%s rises by %i while %j fail: %s', (name, rise, failing: readonly string[], code) => {
+  const fails: Where = (request) =>
+    request.kind === 'http' && request.bearer.kind === 'wrong' && failing.includes(request.factors.node ?? '');
   const error = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
-  for (const node of failing) world.node(node).override = ({ bearer }) => (bearer.kind === 'wrong' ? error : undefined);
-  expect(play(context(), world, [databaseState, identities]).verdicts.get('database-state/-/-/-/-/connections')?.code).toBe(code);
+  const edits = [counting(name, 900, 900 + rise), instead(fails, error)];
+  expect(resultOf('connections', { checks: [databaseState, identities], edits })?.code).toBe(code);
 });

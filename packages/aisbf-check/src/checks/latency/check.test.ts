@@ -1,64 +1,59 @@
 import { expect, test } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { DIRECT, limited, limitReds } from '../../../testing/checks/limit-reds.js';
 import { unanswered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { HttpRequest } from '../../model/probe-request.js';
-import { checkById } from '../registry.js';
+import { type Edit, http, instead, taking } from '../../../testing/stored/edits.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { oddities, rerun } from '../../../testing/stored/rerun.js';
+import { DIRECT, limited, limitReds } from '../../../testing/stored/route-limits.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
+import { isolation } from '../isolation/check.js';
+import { routeMatrix } from '../route-matrix/check.js';
+import { latency } from './check.js';
+
+const quick = taking(http({ chat: true }), 5);
+const cluster = limited({ maxLatencyMs: 900 });
 
 /** Whether a chat is a second look is known by what it confirms. */
-const lateOn =
-  (node: string, { first, again }: { readonly first: number; readonly again: number }) =>
-  ({ to, chat }: HttpRequest): number => {
-    if (chat?.providers?.includes('alpha') !== true || to.kind !== 'node' || to.id !== node) return 5;
-    return chat.confirms === undefined ? first : again;
-  };
+const isSecondLook = (request: ProbeRequest): boolean => request.kind === 'http' && request.chat?.confirms !== undefined;
 
-goesRed('latency', [
-  ...limitReds({ code: 'too-slow', tight: { maxLatencyMs: 1 }, wide: { maxLatencyMs: 900 }, data: { ms: 5, max: 1 } }),
+/** Chats that may reach alpha through aisbf-3 take so long, all others no time. */
+const late = ({ first, again }: { readonly first: number; readonly again: number }): readonly Edit[] => [
+  quick,
+  ({ question }) =>
+    question.kind === 'http' && question.factors.node === 'aisbf-3' && question.chat?.providers?.includes('alpha') === true
+      ? { durationMs: isSecondLook(question) ? again : first }
+      : undefined,
+];
+
+goesRed(latency, [
+  ...limitReds({ code: 'too-slow', measured: quick, tight: { maxLatencyMs: 1 }, wide: { maxLatencyMs: 900 }, data: { ms: 5, max: 1 } }),
   {
-    fault: 'an answer beyond the limit, and the one after it',
+    fault: 'a response beyond the limit, and the one after it',
     cell: DIRECT,
     code: 'too-slow',
     data: { ms: 950, againMs: 901, max: 900 },
-    stillGreen: ['n1/ops/direct-alpha/direct/-'],
-    cluster: limited({ maxLatencyMs: 900 }),
-    inject: (w) => (w.took = lateOn('n3', { first: 950, again: 901 })),
+    stillGreen: ['aisbf-1/ops/direct-alpha/direct/-'],
+    cluster,
+    edits: late({ first: 950, again: 901 }),
   },
   {
-    fault: 'an answer beyond the limit, and none after it',
+    fault: 'a response beyond the limit, and none after it',
     cell: DIRECT,
     code: 'too-slow',
     data: { ms: 950, max: 900 },
-    cluster: limited({ maxLatencyMs: 900 }),
-    inject: (w) => {
-      w.took = lateOn('n3', { first: 950, again: 5 });
-      w.node('n3').override = ({ chat }) => (chat?.confirms === undefined ? undefined : unanswered('reset'));
-    },
+    cluster,
+    edits: [...late({ first: 950, again: 5 }), instead(isSecondLook, unanswered('reset'))],
   },
 ]);
 
-test('one late answer, with the next in time, is a pass that says so', () => {
-  const ctx = context(limited({ maxLatencyMs: 900 }));
-  const world = new World(ctx.cluster.nodes.map(({ id }) => id));
-  world.took = lateOn('n3', { first: 950, again: 5 });
-  const checks = ['latency', 'route-matrix'].flatMap((id) => checkById(id) ?? []);
-  const { verdicts, asked: sent } = play(ctx, world, checks);
-  expect(verdicts.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
-  expect([...verdicts.values()].filter(({ status }) => status !== 'pass' && status !== 'not-applicable')).toEqual([]);
+test('one late response, with the next in time, is a pass that says so', () => {
+  const run = rerun({ checks: [latency, routeMatrix], cluster, edits: late({ first: 950, again: 5 }) });
+  expect(run.results.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
+  expect(oddities(run)).toEqual([]);
   // What was in time is asked once.
-  const again = sent.filter((request) => request.kind === 'http' && request.chat?.confirms !== undefined);
-  expect(again.length).toBeGreaterThan(0);
-  expect(again.every((request) => request.factors.node === 'n3')).toBe(true);
+  expect(new Set(run.sent.filter(isSecondLook).map(({ factors }) => factors.node))).toEqual(new Set(['aisbf-3']));
 });
 
 test('so it is where another check sent that chat first, whose time is not judged', () => {
-  const ctx = context(limited({ maxLatencyMs: 900 }));
-  const world = new World(ctx.cluster.nodes.map(({ id }) => id));
-  world.took = lateOn('n3', { first: 950, again: 5 });
-  const checks = ['isolation', 'latency'].flatMap((id) => checkById(id) ?? []);
-  const { verdicts } = play(ctx, world, checks);
-  expect(verdicts.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
+  const { results } = rerun({ checks: [isolation, latency], cluster, edits: late({ first: 950, again: 5 }) });
+  expect(results.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
 });

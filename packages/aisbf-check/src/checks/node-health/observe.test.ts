@@ -1,32 +1,59 @@
 import { describe, expect, it } from 'vitest';
-import { context } from '../../../testing/checks/context.js';
 import { unanswered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import { NO_LIMITS } from '../../../testing/probe/no-limits.js';
+import { type Edit, instead } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { rerun } from '../../../testing/stored/rerun.js';
 import type { Allowance } from '../../model/effect.js';
 import { nodeHealth } from './check.js';
 
-const OUTAGE = { fromMs: 2000, toMs: 4000 };
-
-/** What `steady` says of n3, which is down between its third and fourth second; nothing but the check's own pauses takes time. */
-function steadyOf(observeMs: number, allow: readonly Allowance[]) {
-  const ctx = context({ limits: { ...NO_LIMITS, observeMs }, allow });
-  const world = new World(ctx.cluster.nodes.map(({ id }) => id));
-  world.node('n3').override = () => (world.elapsedMs >= OUTAGE.fromMs && world.elapsedMs < OUTAGE.toMs ? unanswered('refused') : undefined);
-  const { verdicts } = play(ctx, world, [nodeHealth]);
-  return [verdicts.get('node-health/n1/-/-/-/steady'), verdicts.get('node-health/n3/-/-/-/steady')];
+/** Times in place of the recorded ones: a probe that waits is sent that long after the one before it to its node, all others at once. */
+function paced(takes: (node: string | undefined, atMs: number) => number = () => 5): Edit {
+  const ends = new Map<string | undefined, number>();
+  return ({ question }) => {
+    const { node } = question.factors;
+    const pauseMs = question.kind === 'http' ? question.pauseMs : undefined;
+    const atMs = (ends.get(node) ?? 0) + (pauseMs ?? 0);
+    const durationMs = takes(node, atMs);
+    if (pauseMs !== undefined) ends.set(node, atMs + durationMs);
+    return { atMs, durationMs };
+  };
 }
 
-describe('a node that goes down after two seconds', () => {
+/** What `steady` says of aisbf-1 and aisbf-3. */
+function steadyOf(observeMs: number, allow: readonly Allowance[], edits: readonly Edit[]) {
+  const limits = { ...healthy().started.cluster.limits, observeMs };
+  const { results } = rerun({ checks: [nodeHealth], cluster: { limits, allow }, edits });
+  return ['aisbf-1', 'aisbf-3'].map((node) => results.get(`node-health/${node}/-/-/-/steady`));
+}
+
+describe('a node that is down in the third and fourth second', () => {
+  const outage = instead(({ factors }, { atMs }) => factors.node === 'aisbf-3' && atMs >= 2000 && atMs < 4000, unanswered('refused'));
+
   it('is found by a run that observes it for five', () => {
-    expect(steadyOf(5000, ['spends'])).toMatchObject([{ status: 'pass' }, { status: 'fail', data: { pattern: 'outages', isBack: true } }]);
+    expect(steadyOf(5000, ['spends'], [paced(), outage])).toMatchObject([
+      { status: 'pass' },
+      { status: 'fail', data: { pattern: 'outages', isBack: true } },
+    ]);
   });
 
   it.each([
     ['ends before that', 1000, ['spends']],
     ['may only read, and is a quick look', 5000, []],
   ] as const)('is not seen by a run that %s', (_, observeMs, allow) => {
-    expect(steadyOf(observeMs, allow)).toMatchObject([{ status: 'pass' }, { status: 'pass' }]);
+    expect(steadyOf(observeMs, allow, [paced(), outage])).toMatchObject([{ status: 'pass' }, { status: 'pass' }]);
+  });
+});
+
+describe('standing still for a second and a half every four', () => {
+  const pauseAt = (atMs: number): number => Math.max(5, 1500 - ((atMs + 2000) % 4000));
+
+  it('fails a node that does so alone', () => {
+    const alone = paced((node, atMs) => (node === 'aisbf-3' ? pauseAt(atMs) : 5));
+    expect(steadyOf(10_000, ['spends'], [alone])).toMatchObject([{ status: 'pass' }, { status: 'fail', code: 'pauses' }]);
+  });
+
+  it('fails no node if all do', () => {
+    const { results } = rerun({ checks: [nodeHealth], edits: [paced((_, atMs) => pauseAt(atMs))] });
+    expect([...results.values()].filter(({ status }) => status !== 'pass')).toEqual([]);
   });
 });

@@ -1,231 +1,216 @@
 import { describe, expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { Cluster } from '../../cluster-file/cluster.js';
+import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed, type Red } from '../../../testing/stored/reds.js';
+import { type RerunOptions, rerun } from '../../../testing/stored/rerun.js';
 import type { Outcome } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
 import { sameInventory } from '../same-inventory/check.js';
 import { sameVersion } from '../same-version/check.js';
 import { separateProcesses } from './check.js';
 
+const [A, B, C] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 const testCase = (node: string): string => `${node}/-/-/-/-`;
 const LOGIN = '/dashboard/login';
+const ORDERS = ['GET, POST, PUT, DELETE, PATCH', 'PUT, GET, POST, DELETE, PATCH', 'PATCH, PUT, GET, POST, DELETE'];
 
-/** Makes them one process. Every other node has an address of its own. */
-function join(world: World, ...names: readonly string[]): void {
-  const [first = ''] = names;
-  for (const [at, node] of Object.values(world.nodes).entries()) node.ownAddress = `http://10.0.0.${at + 1}:17765`;
-  const { methodOrder, ownAddress, loginFailures } = world.node(first);
-  for (const name of names) Object.assign(world.node(name), { methodOrder, ownAddress, loginFailures });
+const toLogin = (address: number, query = ''): Outcome =>
+  answered(303, '', { headers: { location: `http://10.0.0.${address}:17765${LOGIN}${query}` } });
+const REFUSED = '?error=Invalid%20username%20or%20password';
+const LOCKED = '?error=Too+many+failed+attempts.+Please+wait+and+try+again.';
+
+/** What aisbf-1, -2 and -3 show, each in turn. Equal numbers are equal marks. */
+interface Marks {
+  /** The order of methods; `hidden`: none is shown. */
+  readonly orders?: readonly (number | 'hidden')[];
+  /** The address that it gives as its own. */
+  readonly addresses?: readonly number[];
+  /** Where its failed logins are counted, and how many of them lock a name. */
+  readonly counters?: readonly number[];
+  readonly locksAfter?: readonly number[];
 }
 
-/** Nothing that is read tells them apart. */
-function hideMarks(world: World): void {
-  for (const node of Object.values(world.nodes)) node.methodOrder = undefined;
+/** The responses with these marks, for one run. No record has failed logins: healthy nodes are sent none. */
+function showing({ orders = [0, 1, 2], addresses = [1, 1, 1], counters = [0, 1, 2], locksAfter = [] }: Marks): Edit {
+  const failures = new Map<string, number>();
+  return ({ question }) => {
+    if (question.kind !== 'http' || !question.path.startsWith('/dashboard')) return undefined;
+    const at = [A, B, C].indexOf(question.factors.node ?? '');
+    const [order = 'hidden', address = 1] = [orders[at], addresses[at]];
+    if (question.method === 'HEAD')
+      return { outcome: answered(405, '', { headers: order === 'hidden' ? {} : { allow: ORDERS[order] ?? '' } }) };
+    if (question.path !== LOGIN) return { outcome: toLogin(address) };
+    const name = `${counters[at]} ${question.form?.['username']}`;
+    const before = failures.get(name) ?? 0;
+    failures.set(name, before + 1);
+    return { outcome: toLogin(address, before < (locksAfter[at] ?? 10) ? REFUSED : LOCKED) };
+  };
 }
 
-const refused = (origin: string): Outcome =>
-  answered(303, '', { headers: { location: `${origin}${LOGIN}?error=Invalid%20username%20or%20password` } });
-
+const TWO_ARE_ONE = { orders: [0, 0, 2], addresses: [1, 1, 3], counters: [0, 0, 2] } satisfies Marks;
+const HIDDEN = { orders: ['hidden', 'hidden', 'hidden'] } satisfies Marks;
 const readOnly = { allow: [] };
 
-goesRed('separate-processes', [
+function inTurn(where: Where, outcomes: readonly [Outcome, Outcome]): Edit {
+  let turn = 0;
+  return instead(where, () => outcomes[turn++ % 2 === 0 ? 0 : 1]);
+}
+const listing = (allow = ''): Outcome => answered(405, '', { headers: { allow } });
+
+goesRed(separateProcesses, [
   ...[
     { name: 'read only', cluster: readOnly, proven: false },
     { name: 'by failed logins', cluster: {}, proven: true },
-  ].map(({ name, cluster, proven }) => ({
-    fault: `two of three are one process, ${name}`,
-    cell: testCase('n2'),
-    code: 'one-process' as const,
-    data: { nodes: ['n1', 'n2'], proven },
-    cluster,
-    stillGreen: [testCase('n3')],
-    inject: (w: World) => join(w, 'n1', 'n2'),
-  })),
+  ].map(
+    ({ name, cluster, proven }): Red => ({
+      fault: `two of three are one process, ${name}`,
+      cell: testCase(B),
+      code: 'one-process',
+      data: { nodes: [A, B], proven },
+      cluster,
+      stillGreen: [testCase(C)],
+      edits: [showing(TWO_ARE_ONE)],
+    }),
+  ),
   {
     fault: 'all of three are one process',
-    cell: testCase('n3'),
+    cell: testCase(C),
     code: 'one-process',
-    data: { nodes: ['n1', 'n2', 'n3'], proven: true },
-    inject: (w) => join(w, 'n1', 'n2', 'n3'),
+    data: { nodes: [A, B, C], proven: true },
+    edits: [showing({ orders: [0, 0, 0], counters: [0, 0, 0] })],
   },
-  {
-    fault: 'two draw the same order by chance, on machines with addresses of their own: nobody is accused without a proof',
-    cell: testCase('n2'),
-    status: 'not-applicable',
-    code: 'not-declared',
-    data: { because: 'no-process-mark' },
-    cluster: readOnly,
-    stillGreen: [testCase('n3')],
-    inject: (w) => Object.assign(w.node('n2'), { methodOrder: w.node('n1').methodOrder, ownAddress: 'http://10.0.0.2:17765' }),
-  },
-  {
-    fault: 'two draw the same order by chance, and containers on all machines have the same address',
-    cell: testCase('n2'),
-    status: 'not-applicable',
-    code: 'not-declared',
-    data: { because: 'no-process-mark' },
-    cluster: readOnly,
-    stillGreen: [testCase('n3')],
-    inject: (w) => (w.node('n2').methodOrder = w.node('n1').methodOrder),
-  },
-  {
-    fault: 'a proxy hides the marks of one',
-    cell: testCase('n2'),
-    status: 'not-applicable',
-    code: 'not-declared',
-    data: { because: 'no-process-mark' },
-    cluster: readOnly,
-    stillGreen: [testCase('n1'), testCase('n3')],
-    inject: (w) => (w.node('n2').methodOrder = undefined),
-  },
+  ...(
+    [
+      ['two draw the same order by chance, on machines with addresses of their own', { orders: [0, 0, 2], addresses: [1, 2, 1] }, [C]],
+      ['two draw the same order by chance, and containers on all machines have the same address', { orders: [0, 0, 2] }, [C]],
+      ['a proxy hides the marks of one', { orders: [0, 'hidden', 2] }, [A, C]],
+    ] as const
+  ).map(
+    ([fault, marks, green]): Red => ({
+      fault: `${fault}: nobody is accused without a proof`,
+      cell: testCase(B),
+      status: 'not-applicable',
+      code: 'not-declared',
+      data: { because: 'no-process-mark' },
+      cluster: readOnly,
+      stillGreen: green.map(testCase),
+      edits: [showing(marks)],
+    }),
+  ),
   {
     fault: 'one process behind a proxy that hides its marks',
-    cell: testCase('n2'),
+    cell: testCase(B),
     code: 'one-process',
-    data: { nodes: ['n1', 'n2'], proven: true },
-    stillGreen: [testCase('n3')],
-    inject: (w) => {
-      join(w, 'n1', 'n2');
-      w.node('n2').methodOrder = undefined;
-    },
+    data: { nodes: [A, B], proven: true },
+    stillGreen: [testCase(C)],
+    edits: [showing({ ...TWO_ARE_ONE, orders: [0, 'hidden', 2] })],
   },
   {
     fault: 'a node that locks a name early by itself accuses nobody',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'maybe-one-process' },
-    stillGreen: [testCase('n1'), testCase('n3')],
-    inject: (w) => {
-      hideMarks(w);
-      w.node('n2').locksAfter = 5;
-    },
+    stillGreen: [testCase(A), testCase(C)],
+    edits: [showing({ ...HIDDEN, locksAfter: [10, 5, 10] })],
   },
   {
     fault: 'all lock a name early: nobody is accused',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
-    inject: (w) => {
-      hideMarks(w);
-      for (const node of Object.values(w.nodes)) node.locksAfter = 5;
-    },
+    edits: [showing({ ...HIDDEN, locksAfter: [5, 5, 5] })],
   },
   {
     fault: 'a node that never locks a name shows nothing',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'not-applicable',
     code: 'not-declared',
     data: { because: 'no-login-count' },
-    stillGreen: [testCase('n1')],
-    inject: (w) => {
-      hideMarks(w);
-      w.node('n2').locksAfter = 1000;
-    },
+    stillGreen: [testCase(A)],
+    edits: [showing({ ...HIDDEN, locksAfter: [10, 1000, 10] })],
   },
   {
     fault: 'several processes behind one address',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'several-processes' },
     cluster: readOnly,
-    stillGreen: [testCase('n1')],
-    inject: (w) => {
-      let turn = 0;
-      const orders = ['PUT, GET, POST, DELETE, PATCH', 'PATCH, PUT, GET, POST, DELETE'];
-      w.node('n2').override = ({ method }) =>
-        method === 'HEAD' ? answered(405, '', { headers: { allow: orders[turn++ % 2] ?? '' } }) : undefined;
-    },
+    stillGreen: [testCase(A)],
+    edits: [showing({}), inTurn(http({ node: B, method: 'HEAD' }), [listing(ORDERS[1]), listing(ORDERS[2])])],
   },
   {
     fault: 'several processes behind one address that hides their marks',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'several-processes' },
-    stillGreen: [testCase('n1')],
-    inject: (w) => {
-      let turn = 0;
-      hideMarks(w);
-      w.node('n2').override = ({ path }) => (path === LOGIN ? refused(`http://10.0.0.${(turn++ % 2) + 1}:17765`) : undefined);
-    },
+    stillGreen: [testCase(A)],
+    edits: [showing(HIDDEN), inTurn(http({ node: B, path: LOGIN }), [toLogin(1, REFUSED), toLogin(2, REFUSED)])],
   },
   {
     fault: 'the dashboard is closed',
-    cell: testCase('n2'),
+    cell: testCase(B),
     status: 'not-applicable',
     code: 'not-declared',
-    stillGreen: [testCase('n1')],
-    inject: (w) => (w.node('n2').override = ({ path }) => (path.startsWith('/dashboard') ? answered(403, 'Forbidden') : undefined)),
+    stillGreen: [testCase(A)],
+    edits: [showing({}), instead(http({ node: B, path: /^\/dashboard/ }), answered(403, 'Forbidden'))],
   },
 ]);
 
 describe('what it takes', () => {
-  const played = (inject: (world: World) => void, cluster: Partial<Cluster> = {}) => {
-    const world = new World(['n1', 'n2', 'n3']);
-    inject(world);
-    return play(context(cluster), world, [separateProcesses]).asked.filter((one) => one.kind === 'http');
-  };
-  const logins = (sent: ReturnType<typeof played>) => sent.filter(({ path }) => path === LOGIN);
-  const to = (sent: ReturnType<typeof played>, node: string) => sent.filter((one) => one.to.kind === 'node' && one.to.id === node).length;
+  const sentWith = (marks: Marks, options: RerunOptions = {}): readonly HttpRequest[] =>
+    rerun({ ...options, checks: [separateProcesses], edits: [showing(marks)] }).sent.filter((one) => one.kind === 'http');
+  const logins = (sent: readonly HttpRequest[]) => sent.filter(({ path }) => path === LOGIN);
 
   test('a healthy cluster is read from, and gets no failed login, whatever is allowed', () => {
-    const sent = played(() => undefined);
-    expect(sent.map(({ method, effect }) => [method, effect])).toEqual(Array.from({ length: 6 }, () => ['HEAD', 'read']));
+    expect(sentWith({}).map(({ method, effect }) => [method, effect])).toEqual(Array.from({ length: 6 }, () => ['HEAD', 'read']));
   });
 
   test('nodes that look alike get none where nothing may be written', () => {
-    expect(logins(played((w) => join(w, 'n1', 'n2'), readOnly))).toEqual([]);
+    expect(logins(sentWith(TWO_ARE_ONE, { cluster: readOnly }))).toEqual([]);
   });
 
   test('failed logins go to nodes that look alike, as a change, under a name that says whose it is', () => {
-    const sent = logins(played((w) => Object.assign(w.node('n2'), { methodOrder: w.node('n1').methodOrder })));
-    expect([to(sent, 'n1'), to(sent, 'n2'), to(sent, 'n3')]).toEqual([11, 11, 0]);
+    const sent = logins(sentWith({ orders: [0, 0, 2] }));
+    expect([A, B, C].map((node) => sent.filter(({ factors }) => factors.node === node).length)).toEqual([11, 11, 0]);
     expect(sent.every(({ effect, form }) => effect === 'mutates' && String(form?.['username']).startsWith('aisbf-check-'))).toBe(true);
   });
 
   test('no two runs share a name', () => {
-    const nameOf = (seed: string): unknown => {
-      const world = new World(['n1', 'n2', 'n3']);
-      hideMarks(world);
-      return play({ ...context(), seed }, world, [separateProcesses]).asked.flatMap((one) =>
-        one.kind === 'http' ? (one.form?.['username'] ?? []) : [],
-      )[0];
-    };
+    const nameOf = (seed: string): unknown =>
+      logins(sentWith(HIDDEN, { record: { ...healthy(), started: { ...healthy().started, seed } } }))[0]?.form?.['username'];
     expect(nameOf('one')).toMatch(/^aisbf-check-/);
     expect(nameOf('one')).not.toBe(nameOf('two'));
   });
 });
 
 describe('nodes that are one process agree with nobody', () => {
-  const played = (count: number, inject: (world: World) => void) => {
-    const nodes = baseCluster.nodes.slice(0, count);
-    const world = new World(nodes.map(({ id }) => id));
-    inject(world);
-    return play(context({ nodes }), world, [separateProcesses, sameVersion, sameInventory]).verdicts;
-  };
+  // Nodes are compared with one another only where no release is declared.
+  const { release: _, ...cluster } = healthy().started.cluster;
+  const record = { ...healthy(), started: { ...healthy().started, cluster } };
+  const resultsOf = (count: number, ...edits: readonly Edit[]) =>
+    rerun({
+      record,
+      checks: [separateProcesses, sameVersion, sameInventory],
+      cluster: { nodes: healthy().started.cluster.nodes.slice(0, count) },
+      edits: [showing(TWO_ARE_ONE), ...edits],
+    }).results;
 
   test('two of two: inconclusive', () => {
-    const results = played(2, (w) => join(w, 'n1', 'n2'));
-    const compared = [...results].filter(([id]) => !id.startsWith('separate-processes'));
+    const compared = [...resultsOf(2)].filter(([id]) => !id.startsWith('separate-processes'));
     expect(compared.length).toBeGreaterThan(5);
     for (const [, result] of compared) expect(result).toMatchObject({ status: 'unknown', data: { because: 'one-process' } });
   });
 
   test('two of three make no majority against the third', () => {
-    const results = played(3, (w) => {
-      join(w, 'n1', 'n2');
-      w.node('n3').version = '0.99.92';
-    });
-    expect(results.get('same-version/n3/-/-/-/version')).toMatchObject({ status: 'fail', code: 'differs-no-majority' });
+    const results = resultsOf(3, instead(http({ node: C, identity: 'ops', path: '/version' }), answered(200, { version: '0.99.92' })));
+    expect(results.get(`same-version/${C}/-/-/-/version`)).toMatchObject({ status: 'fail', code: 'differs-no-majority' });
   });
 
   test('two of three that agree with the third are two that agree', () => {
-    const results = played(3, (w) => join(w, 'n1', 'n2'));
-    expect(results.get('same-version/n1/-/-/-/version')).toMatchObject({ status: 'pass' });
+    expect(resultsOf(3).get(`same-version/${A}/-/-/-/version`)).toMatchObject({ status: 'pass' });
   });
 });

@@ -1,161 +1,163 @@
 import { expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { judged } from '../../../testing/checks/judged.js';
-import { answered } from '../../../testing/checks/outcomes.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
-import type { Cluster } from '../../cluster-file/cluster.js';
+import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, http, instead, patched, taking, type Where } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { goesRed } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import type { Outcome, RedisResponse } from '../../model/observation.js';
 import { sharedCache } from './check.js';
 
-const twoNodes = { nodes: baseCluster.nodes.slice(0, 2) };
-const readOnly = { allow: [] } satisfies Partial<Cluster>;
-const chatResponses = (world: World, status: number, body: unknown): void => {
-  world.node('n3').override = (request) => (request.chat === undefined ? undefined : answered(status, body));
-};
+const WRITE = 'aisbf-3/-/-/-/write';
+const ABSENT = -2;
+const redis = (response: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...response } });
+const command =
+  (name: string): Where =>
+  (request) =>
+    request.kind === 'redis' && request.op.name === name;
 
-goesRed('shared-cache', [
+/** What Redis says of the entry after a chat through that node. */
+const afterChat =
+  (node: string, said: Outcome): Edit =>
+  ({ question, outcome }) => {
+    if (question.factors.node !== node || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
+    const after = outcome.answer.after.map((read) => ({ ...read, outcome: said }));
+    return { outcome: { kind: 'answered', answer: { ...outcome.answer, after } } };
+  };
+
+const lives = (node: string, ttl: number): Edit => afterChat(node, redis({ ttl }));
+
+/** That node returns a new completion for the prompts of these writers. */
+const misses = (reader: string, writers: readonly string[]): Edit =>
+  patched(
+    (request) => request.kind === 'http' && request.factors.node === reader && writers.includes(request.chat?.variant ?? ''),
+    ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), id: 'new' }) }),
+  );
+
+/** The record holds the entries of one route: a healthy node needs no second try. */
+const oneRoute = { routes: healthy().started.cluster.routes.filter(({ id }) => id === 'direct-alpha') };
+
+const resultsOf = (...edits: readonly Edit[]) => rerun({ checks: [sharedCache], edits }).results;
+
+goesRed(sharedCache, [
   {
     fault: 'other prefix',
-    cell: 'n3/-/-/-/write',
+    record: 'node-other-prefix@aisbf-3',
+    cell: 'lodibadi/-/-/-/write',
     code: 'key-elsewhere',
-    data: { foundUnder: 'other:', expectedPrefix: 'prod:r:', isDefault: false },
-    stillGreen: ['n1/-/-/-/write', 'n1/-/-/-/read'],
-    inject: (w) => (w.node('n3').prefix = 'other:'),
+    data: { foundUnder: 'aisbf:blue:response:', expectedPrefix: 'aisbf:prod:response:', isDefault: false },
+    stillGreen: ['lokilozo/-/-/-/write', 'lokilozo/-/-/-/read'],
   },
   {
     fault: 'default prefix',
-    cell: 'n1/-/-/-/write',
+    record: 'default-response-prefix',
+    cell: 'lodibadi/-/-/-/write',
     code: 'key-elsewhere',
     data: { isDefault: true },
-    inject: (w) =>
-      Object.values(w.nodes).forEach((node) => {
-        node.prefix = 'aisbf:response:';
-      }),
   },
   {
     fault: 'default prefix, among more keys than a sweep looks at',
-    cell: 'n3/-/-/-/write',
+    cell: WRITE,
     code: 'key-elsewhere',
     data: { foundUnder: 'aisbf:response:', isDefault: true },
-    stillGreen: ['n1/-/-/-/write'],
-    inject: (w) => {
-      w.node('n3').prefix = 'aisbf:response:';
-      w.moreKeys = true;
-    },
+    stillGreen: ['aisbf-1/-/-/-/write'],
+    edits: [
+      lives('aisbf-3', ABSENT),
+      instead(command('scan'), redis({ keys: [], truncated: true })),
+      instead(command('ttl'), ({ question }) => redis({ ttl: question.key.includes(' aisbf:response:') ? 600 : ABSENT })),
+    ],
   },
+  { fault: 'memory', record: 'node-memory-cache@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'key-nowhere' },
   {
     fault: 'memory',
-    cell: 'n3/-/-/-/write',
-    code: 'key-nowhere',
-    inject: (w) => (w.node('n3').cache = 'elsewhere'),
-  },
-  {
-    fault: 'memory',
-    cell: 'n3/-/-/-/read',
+    record: 'node-memory-cache@aisbf-2',
+    cell: 'guwebalo/-/-/-/read',
     code: 'not-served-from-cache',
-    data: { writer: 'n1' },
-    stillGreen: ['n1/-/-/-/read'],
-    inject: (w) => (w.node('n3').cache = 'elsewhere'),
+    data: { writer: 'xilokimu' },
+    stillGreen: ['lokiguha/-/-/-/read'],
   },
   {
     fault: 'no good writer',
-    cell: 'n1/-/-/-/read',
+    cell: 'aisbf-1/-/-/-/read',
     status: 'not-evaluated',
     code: 'need-missing',
-    cluster: twoNodes,
-    inject: (w) => (w.node('n2').cache = 'elsewhere'),
+    cluster: { nodes: healthy().started.cluster.nodes.slice(0, 2) },
+    edits: [lives('aisbf-2', ABSENT), instead(command('scan'), redis({ keys: [] }))],
   },
+  { fault: 'long life', record: 'ttl-too-long', cell: 'lodibadi/-/-/-/write', code: 'ttl-too-long', data: { ttl: 604_800, max: 900 } },
   {
-    fault: 'long life',
-    cell: 'n3/-/-/-/write',
-    code: 'ttl-too-long',
-    data: { ttl: 9000, max: 600 },
-    inject: (w) => (w.node('n3').ttl = 9000),
-  },
-  {
-    fault: 'a life of a few seconds',
-    cell: 'n3/-/-/-/write',
+    fault: 'a short life',
+    record: 'node-short-ttl@aisbf-3',
+    cell: 'lodibadi/-/-/-/write',
     code: 'ttl-too-short',
-    data: { ttl: 5, usual: 600 },
-    stillGreen: ['n1/-/-/-/write', 'n2/-/-/-/write'],
-    inject: (w) => (w.node('n3').ttl = 5),
+    data: { ttl: 95, usual: 600 },
+    stillGreen: ['lokilozo/-/-/-/write', 'wenajece/-/-/-/write'],
   },
-  { fault: 'endless life', cell: 'n3/-/-/-/write', code: 'ttl-missing', inject: (w) => (w.node('n3').ttl = -1) },
-  {
-    fault: 'redis down',
-    cell: 'n3/-/-/-/write',
-    status: 'unknown',
-    code: 'store-unreachable',
-    inject: (w) => (w.redisDown = true),
-  },
+  { fault: 'endless life', cell: WRITE, code: 'ttl-missing', edits: [lives('aisbf-3', -1)] },
+  { fault: 'redis down', record: 'redis-down', cell: 'lodiceha/-/-/-/write', status: 'unknown', code: 'store-unreachable' },
   {
     fault: 'every chat fails',
-    cell: 'n3/-/-/-/write',
+    cell: WRITE,
     status: 'unknown',
     code: 'inconclusive',
-    inject: (w) => chatResponses(w, 500, { detail: 'Error code: 500' }),
+    cluster: oneRoute,
+    edits: [instead(http({ node: 'aisbf-3', chat: true }), answered(500, { detail: 'Error code: 500' })), lives('aisbf-3', ABSENT)],
   },
-  { fault: 'down', cell: 'n3/-/-/-/write', code: 'no-answer', inject: (w) => (w.node('n3').down = true) },
+  {
+    fault: 'redis is gone after the chat',
+    cell: WRITE,
+    status: 'unknown',
+    code: 'store-unreachable',
+    edits: [afterChat('aisbf-3', unanswered('store-refused'))],
+  },
+  {
+    fault: 'chats get no response',
+    cell: WRITE,
+    code: 'no-answer',
+    cluster: oneRoute,
+    edits: [instead(http({ node: 'aisbf-3', chat: true }), unanswered('reset')), lives('aisbf-3', ABSENT)],
+  },
+  { fault: 'down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'no-answer' },
   {
     fault: 'not allowed',
-    cell: 'n3/-/-/-/write',
+    cell: WRITE,
     status: 'not-evaluated',
     code: 'withheld',
     data: { because: 'effect-not-allowed' },
-    cluster: readOnly,
-    inject: () => {},
+    cluster: { allow: [] },
   },
 ]);
 
 test('a response that came late says nothing of the lifetime: its entry was written long before', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.node('n3').ttl = 300;
-  const { seen } = play(context(), world, [sharedCache]);
-  const judge = () => judged(sharedCache, { check: 'shared-cache', node: 'n3', part: 'write' }, context(), seen);
+  const isLook: Where = ({ kind, factors }) => kind === 'bracket' && factors.node === 'aisbf-3';
+  const judge = (...edits: readonly Edit[]) => resultsOf(lives('aisbf-3', 300), ...edits).get(`shared-cache/${WRITE}`);
   expect(judge()).toMatchObject({ status: 'fail', code: 'ttl-too-short' });
-  const own = [...seen.all()].filter(({ question }) => question.kind === 'bracket' && question.factors.node === 'n3');
-  for (const { question, outcome } of own) seen.put(question, outcome, 200_000);
-  expect(judge()).toMatchObject({ status: 'pass' });
+  expect(judge(taking(isLook, 200_000))).toMatchObject({ status: 'pass' });
   // The chat was sent long before, for another check, and not again.
-  for (const { question, outcome } of own) {
-    seen.put(question, outcome, 5, 200_000);
-    if (question.kind !== 'bracket') continue;
-    for (const { key } of question.stimuli) {
-      const chat = seen.get(key);
-      if (chat !== undefined) seen.put(chat.question, chat.outcome, 5, 0);
-    }
-  }
-  expect(judge()).toMatchObject({ status: 'pass' });
+  expect(judge((one) => (isLook(one.question, one) ? { atMs: one.atMs + 200_000 } : undefined))).toMatchObject({ status: 'pass' });
 });
 
 test('a miss of an entry in its last second accuses no reader', () => {
-  const world = new World(['n1', 'n2', 'n3']);
-  world.node('n1').ttl = 0;
-  world.node('n3').cache = 'elsewhere';
-  const { verdicts } = play(context(), world, [sharedCache]);
-  expect(verdicts.get('shared-cache/n3/-/-/-/read')).toMatchObject({
+  expect(resultsOf(lives('aisbf-1', 0), misses('aisbf-3', ['aisbf-1'])).get('shared-cache/aisbf-3/-/-/-/read')).toMatchObject({
     status: 'not-applicable',
-    data: { because: 'expired', writer: 'n1' },
+    data: { because: 'expired', writer: 'aisbf-1' },
   });
 });
 
+const [A, B, C] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
+
 test.each([
-  ['a reader that misses everything', { n2: ['n1', 'n3'] }, ['n2']],
-  ['a writer that nobody can read', { n1: ['n2'], n3: ['n2'] }, ['n2']],
-  ['a node that is both', { n1: ['n2'], n2: ['n1', 'n3'] }, ['n2', 'n2']],
-  ['nobody where every read misses', { n1: ['n2'], n2: ['n3'], n3: ['n1'] }, [undefined, undefined, undefined]],
-])('misses name %s', (_, missedWriters: Readonly<Record<string, readonly string[]>>, named) => {
-  const world = new World(['n1', 'n2', 'n3']);
-  const fresh = {
-    id: 'new',
-    object: 'chat.completion',
-    created: 1,
-    model: 'm',
-    choices: [{ index: 0, message: { role: 'assistant', content: 'new' }, finish_reason: 'stop' }],
+  ['a reader that misses everything', [misses(B, [A, C])], [B]],
+  ['a writer that nobody can read', [misses(A, [B]), misses(C, [B])], [B]],
+  ['a node that is both', [misses(A, [B]), misses(B, [A, C])], [B, B]],
+  ['nobody where every read misses', [misses(A, [B]), misses(B, [C]), misses(C, [A])], [undefined, undefined, undefined]],
+])('misses name %s', (_, edits, named) => {
+  // A healthy run reads each entry through one node only. Any other reader gets the writer's completion too, unless it misses.
+  const written = new Map<string | undefined, Outcome>();
+  const hits: Edit = ({ question, outcome }) => {
+    if (question.kind !== 'http' || question.chat === undefined) return undefined;
+    if (question.chat.variant === undefined) written.set(question.factors.node, outcome);
+    return { outcome: written.get(question.chat.variant) ?? outcome };
   };
-  for (const [reader, writers] of Object.entries(missedWriters))
-    world.node(reader).override = ({ chat }) => (writers.includes(chat?.variant ?? '') ? answered(200, fresh) : undefined);
-  const misses = [...play(context(), world, [sharedCache]).verdicts.values()].filter(({ code }) => code === 'not-served-from-cache');
-  expect(misses.map(({ data }) => data['faultyNode'])).toEqual(named);
+  const missed = [...resultsOf(hits, ...edits).values()].filter(({ code }) => code === 'not-served-from-cache');
+  expect(missed.map(({ data }) => data['faultyNode'])).toEqual(named);
 });

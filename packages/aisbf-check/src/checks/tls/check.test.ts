@@ -1,138 +1,169 @@
 import { expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
-import { goesRed } from '../../../testing/checks/goes-red.js';
-import { judged, wanted } from '../../../testing/checks/judged.js';
-import { certificate } from '../../../testing/checks/world-certificate.js';
+import { unanswered } from '../../../testing/checks/outcomes.js';
+import { type Edit, instead, type Where } from '../../../testing/stored/edits.js';
+import { stored } from '../../../testing/stored/records.js';
+import { goesRed, type Red } from '../../../testing/stored/reds.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { destinationName } from '../../model/key.js';
+import type { Certificate, TlsResponse } from '../../model/observation.js';
 import { tls } from './check.js';
 
-const ended = '2025-12-30T00:00:00.000Z';
-const soon = '2026-01-06T12:00:00.000Z';
-const far = '2027-01-01T00:00:00.000Z';
+/** A lab on 2026-12-24 whose nodes have TLS. The certificates of A and B are good, that of C ends soon. */
+const record = 'node-certificate-expires-soon@aisbf-3';
+const [A, B, C] = ['lokiguha', 'guwebalo', 'xilokimu'];
+const ended = '2026-12-22T12:00:00.000Z';
+const soon = '2026-12-29T12:00:00.000Z';
+const far = '2028-01-01T00:00:00.000Z';
 
-goesRed('tls', [
+const { nodes, entry, neighbours } = stored(record).started.cluster;
+const neighbour = neighbours[0]?.name;
+/** The balancer and the neighbour have TLS too. */
+const everywhere: Partial<Cluster> = {
+  entry: { ...entry, url: 'https://balancer' },
+  neighbours: neighbours.map((one) => ({ ...one, ...(one.probe && { probe: { ...one.probe, url: 'https://neighbour' } }) })),
+};
+
+const certificate = (name: string, validTo: string): Certificate => ({
+  subject: `CN=${name}`,
+  issuer: 'CN=Company CA',
+  altNames: [`DNS:${name}`],
+  validFrom: '2025-12-01T00:00:00.000Z',
+  validTo,
+  fingerprint: `of ${name} until ${validTo}`,
+});
+
+const handshakeWith =
+  (place: string): Where =>
+  (request) =>
+    request.kind === 'tls' && destinationName(request.to) === place;
+
+const good = stored(record).observations.find((one) => handshakeWith(A)(one.question, one));
+
+/** The handshake with that place differs so from the recorded one of A, which places get that the record lacks. */
+const shows =
+  (place: string, change: Partial<TlsResponse>): Edit =>
+  (one) => {
+    const { outcome } = one.outcome.kind === 'withheld' ? (good ?? one) : one;
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'tls') return undefined;
+    return { outcome: { kind: 'answered', answer: { ...outcome.answer, ...(handshakeWith(place)(one.question, one) ? change : {}) } } };
+  };
+
+const reds: readonly Red[] = [
   {
     fault: "a node's certificate has ended",
-    cell: 'n2/-/-/-/-',
+    cell: `${B}/-/-/-/-`,
     code: 'certificate-expired',
-    data: { daysLeft: -2, validTo: ended, subject: 'CN=n2', also: [] },
-    stillGreen: ['n1/-/-/-/-', '-/-/-/balancer/-', 'n1/-/-/-/offer'],
-    inject: (w) => (w.handshakes['n2'] = { chain: [certificate('n2', ended)], untrusted: 'CERT_HAS_EXPIRED' }),
+    data: { daysLeft: -2, validTo: ended, subject: `CN=${B}`, also: [] },
+    stillGreen: [`${A}/-/-/-/-`, '-/-/-/balancer/-', `${A}/-/-/-/offer`],
+    cluster: everywhere,
+    edits: [shows(B, { chain: [certificate(B, ended)], untrusted: 'CERT_HAS_EXPIRED' })],
   },
   {
     fault: 'the certificate that vouches for it has ended',
-    cell: 'n2/-/-/-/-',
+    cell: `${B}/-/-/-/-`,
     code: 'certificate-expired',
     data: { subject: 'CN=Middle' },
-    stillGreen: ['n1/-/-/-/-'],
-    inject: (w) => (w.handshakes['n2'] = { chain: [certificate('n2', far), certificate('Middle', ended)], untrusted: 'CERT_HAS_EXPIRED' }),
+    stillGreen: [`${A}/-/-/-/-`],
+    edits: [shows(B, { chain: [certificate(B, far), certificate('Middle', ended)], untrusted: 'CERT_HAS_EXPIRED' })],
   },
   {
     fault: "the balancer's ends in five days",
     cell: '-/-/-/balancer/-',
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, minDays: 14 },
-    stillGreen: ['n1/-/-/-/-'],
-    inject: (w) => (w.handshakes['balancer'] = { chain: [certificate('balancer', soon)] }),
+    stillGreen: [`${A}/-/-/-/-`],
+    cluster: everywhere,
+    edits: [shows('balancer', { chain: [certificate('balancer', soon)] })],
   },
   {
     fault: 'an authority above it ends in five days',
-    cell: 'n1/-/-/-/-',
+    cell: `${A}/-/-/-/-`,
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, subject: 'CN=Middle' },
-    inject: (w) => (w.handshakes['n1'] = { chain: [certificate('n1', far), certificate('Middle', soon)] }),
+    edits: [shows(A, { chain: [certificate(A, far), certificate('Middle', soon)] })],
   },
   {
     fault: 'a certificate for another name that also ends soon',
-    cell: 'n3/-/-/-/-',
+    cell: `${C}/-/-/-/-`,
     code: 'certificate-wrong-name',
     data: { also: ['certificate-expires-soon'] },
-    inject: (w) => (w.handshakes['n3'] = { chain: [certificate('other', soon)], wrongName: 'Host: n3. is not in the cert' }),
+    edits: [shows(C, { wrongName: `Host: ${C}. is not in the cert` })],
   },
   {
     fault: 'a neighbour shows a certificate of nobody known',
-    cell: '-/-/-/-/staging',
+    cell: `-/-/-/-/${neighbour}`,
     code: 'certificate-untrusted',
-    data: { problem: 'DEPTH_ZERO_SELF_SIGNED_CERT', issuer: 'CN=Company CA' },
-    stillGreen: ['n1/-/-/-/-', '-/-/-/balancer/-'],
-    inject: (w) => (w.handshakes['staging'] = { untrusted: 'DEPTH_ZERO_SELF_SIGNED_CERT' }),
+    data: { problem: 'DEPTH_ZERO_SELF_SIGNED_CERT', issuer: 'CN=aisbf-check lab authority' },
+    stillGreen: [`${A}/-/-/-/-`, '-/-/-/balancer/-'],
+    cluster: everywhere,
+    edits: [shows(`neighbour:${neighbour}`, { untrusted: 'DEPTH_ZERO_SELF_SIGNED_CERT' })],
   },
   {
     fault: 'a node offers something behind a certificate that nobody accepts',
-    cell: 'n3/-/-/-/offer',
+    cell: `${B}/-/-/-/offer`,
     status: 'unknown',
     code: 'inconclusive',
     data: { because: 'certificate-not-accepted' },
-    stillGreen: ['n1/-/-/-/offer'],
-    inject: (w) => (w.handshakes['n3'] = { protocol: 'TLSv1.2', untrusted: 'DEPTH_ZERO_SELF_SIGNED_CERT' }),
+    stillGreen: [`${A}/-/-/-/offer`],
+    edits: [shows(B, { protocol: 'TLSv1.2', untrusted: 'DEPTH_ZERO_SELF_SIGNED_CERT' })],
   },
   {
     fault: 'a node offers an older version',
-    cell: 'n3/-/-/-/offer',
+    cell: `${B}/-/-/-/offer`,
     code: 'tls-differs',
     data: { value: 'TLSv1.2', majority: 'TLSv1.3', tie: false },
-    stillGreen: ['n1/-/-/-/offer', 'n2/-/-/-/offer', 'n3/-/-/-/-'],
-    inject: (w) => (w.handshakes['n3'] = { protocol: 'TLSv1.2' }),
+    stillGreen: [`${A}/-/-/-/offer`, `${C}/-/-/-/offer`, `${B}/-/-/-/-`],
+    edits: [shows(B, { protocol: 'TLSv1.2' })],
   },
   {
     fault: 'a node offers no TLS where others do',
-    cell: 'n3/-/-/-/offer',
+    cell: `${C}/-/-/-/offer`,
     code: 'tls-differs',
     data: { value: 'no TLS' },
-    cluster: { nodes: ['https://n1', 'https://n2', 'http://n3'].map((url) => ({ id: url.slice(-2), url })) },
-    stillGreen: ['n1/-/-/-/offer', 'n2/-/-/-/-'],
-    inject: () => undefined,
+    cluster: { nodes: nodes.map((node) => (node.id === C ? { ...node, url: `http://${C}` } : node)) },
+    stillGreen: [`${A}/-/-/-/offer`, `${B}/-/-/-/-`],
   },
   {
     fault: 'of two nodes one offers another version',
-    cell: 'n1/-/-/-/offer',
+    cell: `${A}/-/-/-/offer`,
     code: 'tls-differs',
     data: { tie: true, majority: null },
-    cluster: { nodes: ['n1', 'n2'].map((id) => ({ id, url: `https://${id}` })) },
-    inject: (w) => (w.handshakes['n2'] = { protocol: 'TLSv1.2' }),
+    cluster: { nodes: nodes.slice(0, 2) },
+    edits: [shows(B, { protocol: 'TLSv1.2' })],
   },
   {
-    fault: 'a node does not answer',
-    cell: 'n2/-/-/-/-',
+    fault: 'a node does not respond',
+    cell: `${B}/-/-/-/-`,
     code: 'no-answer',
-    stillGreen: ['n1/-/-/-/-', 'n1/-/-/-/offer'],
-    inject: (w) => (w.node('n2').down = true),
+    stillGreen: [`${A}/-/-/-/-`, `${A}/-/-/-/offer`],
+    edits: [instead(handshakeWith(B), unanswered('refused'))],
   },
-  {
-    fault: 'no certificate is shown',
-    cell: 'n2/-/-/-/-',
-    status: 'unknown',
-    code: 'inconclusive',
-    data: { because: 'no-certificate' },
-    inject: (w) => (w.handshakes['n2'] = { chain: [] }),
-  },
-  {
-    fault: 'its dates are none',
-    cell: 'n2/-/-/-/-',
-    status: 'unknown',
-    code: 'inconclusive',
-    data: { because: 'no-certificate' },
-    inject: (w) => (w.handshakes['n2'] = { chain: [certificate('n2', 'tomorrow')] }),
-  },
-]);
+  ...[
+    { fault: 'no certificate is shown', chain: [] },
+    { fault: 'its dates are none', chain: [certificate(B, 'tomorrow')] },
+  ].map(
+    ({ fault, chain }): Red => ({
+      fault,
+      cell: `${B}/-/-/-/-`,
+      status: 'unknown',
+      code: 'inconclusive',
+      data: { because: 'no-certificate' },
+      edits: [shows(B, { chain })],
+    }),
+  ),
+];
+
+goesRed(
+  tls,
+  reds.map((red) => ({ ...red, record })),
+);
 
 test('one that has ended and is not needed for trust is no fault', () => {
-  const cell = { check: 'tls', node: 'n1' };
-  const [request] = wanted(tls, cell, context());
-  if (request === undefined) throw new Error('nothing is asked');
-  const chain = [certificate('n1', far), certificate('Old Root', ended)];
-  const response = { kind: 'tls' as const, protocol: 'TLSv1.3', serverName: 'n1', chain };
-  const at = '2026-01-01T00:00:00.000Z';
-  const observation = {
-    question: request,
-    outcome: { kind: 'answered' as const, answer: response },
-    attempt: 1,
-    round: 1,
-    at,
-    atMs: 0,
-    durationMs: 1,
-  };
-  const result = judged(tls, cell, context(), { get: () => observation, all: () => [observation] });
-  expect(result).toMatchObject({ status: 'pass', data: { subject: 'CN=n1' } });
+  const edits = [shows(A, { chain: [certificate(A, far), certificate('Old Root', ended)] })];
+  const { results } = rerun({ record: stored(record), checks: [tls], edits });
+  expect(results.get(`tls/${A}/-/-/-/-`)).toMatchObject({ status: 'pass', data: { subject: `CN=${A}` } });
 });
 
 test('without an https address it has no subject', () => {
