@@ -1,67 +1,81 @@
 import { describe, expect, test } from 'vitest';
-import { baseCluster, context } from '../../testing/checks/context.js';
-import { oddities, play } from '../../testing/checks/play.js';
-import { World } from '../../testing/checks/world.js';
+import { context } from '../../testing/checks/context.js';
+import { isRecorded, labOf } from '../../testing/stored/other-sizes.js';
+import { healthy } from '../../testing/stored/records.js';
+import { contextOf, oddities, type Rerun, rerun } from '../../testing/stored/rerun.js';
+import { caseId } from '../model/case-id.js';
 import type { ConvergenceRequest, ProbeRequest, Step } from '../model/probe-request.js';
 import { planRun, type Selection } from '../probe/plan.js';
-import type { CheckContext } from './core/check.js';
+import type { Cost } from './core/check.js';
 import { mostSends } from './core/retries.js';
 import { allChecks } from './registry.js';
 import { revocation } from './revocation/check.js';
+import { routeMatrix } from './route-matrix/check.js';
+import { sharedCache } from './shared-cache/check.js';
+
+const recorded = allChecks.filter(isRecorded);
+
+/** Chats that a provider has to complete: a prompt that is repeated is served from the cache. */
+const completionsIn = ({ seen }: Rerun): number =>
+  new Set(
+    [...seen.all()].flatMap(({ question }) =>
+      question.kind === 'http' && question.chat !== undefined ? [JSON.stringify(question.body)] : [],
+    ),
+  ).size;
+
+const statementsIn = (steps: readonly Step[], verb: string): number =>
+  steps.filter((step) => step.kind === 'sql' && step.sql.startsWith(verb)).length;
 
 describe('a cluster in order', () => {
-  test.each([1, 2, 3])('with %i nodes every cell passes', (count) => {
-    const ctx = context({ nodes: baseCluster.nodes.slice(0, count) });
-    const world = new World(ctx.cluster.nodes.map(({ id }) => id));
-    const played = play(ctx, world);
-    expect(oddities(played)).toEqual([]);
-    expect(played.verdicts.size).toBeGreaterThan(20);
-    expect(world.databases['prod']?.length).toBe(2);
+  test('passes every test case as it was recorded', () => {
+    expect(oddities(rerun({ checks: recorded }))).toEqual([]);
+  });
+
+  test.each([1, 2, 3])('with %i nodes every test case passes, and rows that are inserted are deleted', (count) => {
+    const run = rerun({ checks: recorded, ...labOf(count) });
+    expect(oddities(run)).toEqual([]);
+    expect(run.results.size).toBeGreaterThan(20);
+    const inserting = run.sent
+      .filter((one) => one.kind === 'bracket' || one.kind === 'convergence')
+      .filter((one) => {
+        const changes = one.kind === 'convergence' ? one.changes.map(({ make }) => make) : [];
+        return statementsIn([...one.setup, ...changes], 'INSERT') > 0;
+      });
+    expect(inserting.length).toBeGreaterThan(0);
+    for (const { key, teardown } of inserting) expect(statementsIn(teardown, 'DELETE'), key).toBeGreaterThan(0);
   });
 
   test('one completion serves route-matrix and shared-cache alike', () => {
-    const ctx = context();
-    const alone = play(
-      ctx,
-      new World(['n1', 'n2', 'n3']),
-      allChecks.filter(({ id }) => id === 'route-matrix'),
-    );
-    const world = new World(['n1', 'n2', 'n3']);
-    play(
-      ctx,
-      world,
-      allChecks.filter(({ id }) => id === 'route-matrix' || id === 'shared-cache'),
-    );
-    const chats = alone.asked.filter((request) => request.kind === 'http' && request.chat !== undefined).length;
-    expect(world.chats).toBe(chats);
+    const alone = rerun({ checks: [routeMatrix] }).sent.filter((request) => request.kind === 'http' && request.chat !== undefined);
+    expect(completionsIn(rerun({ checks: [routeMatrix, sharedCache] }))).toBe(alone.length);
   });
 
-  const applicable = (ctx: CheckContext) => allChecks.filter((one) => one.notApplicable(ctx) === undefined);
-  const nobody = (text: string): never => expect.unreachable(text);
+  const ctx = contextOf(healthy(), labOf(3).cluster);
+  const applicable = allChecks.filter((one) => one.notApplicable(ctx) === undefined);
 
-  test('what is asked stays within what every cell said at most', () => {
-    const ctx = context();
-    for (const check of applicable(ctx)) {
-      for (const testCase of check.cells(ctx)) {
-        const only = { ...check, cells: () => [testCase] };
-        const world = new World(['n1', 'n2', 'n3']);
-        const { asked: sent } = play(ctx, world, [only]);
-        const cost = check.worstCase(testCase, ctx);
-        expect(world.chats).toBeLessThanOrEqual(cost.completions);
-        expect(mostRequests(sent), check.id).toBeLessThanOrEqual(cost.requests);
-      }
-    }
+  function expectWithin(run: Rerun, { completions, requests }: Cost, id: string): void {
+    expect(completionsIn(run), id).toBeLessThanOrEqual(completions);
+    expect(mostRequests(run.sent), id).toBeLessThanOrEqual(requests);
+  }
+
+  // Without the responses that decided the contract, a check has to send all that it reads.
+  const record = { ...healthy(), observations: healthy().observations.map((one) => ({ ...one, round: one.round + 1 })) };
+
+  test('what is asked stays within what every test case said at most', () => {
+    for (const check of applicable)
+      for (const testCase of check.cells(ctx))
+        expectWithin(
+          rerun({ record, checks: [{ ...check, cells: () => [testCase] }], ...labOf(3) }),
+          check.worstCase(testCase, ctx),
+          caseId(testCase),
+        );
   });
 
-  test.each([undefined, 'n1', 'n3'])('and that of every check within its plan, of all nodes or one (%s)', (node) => {
-    const ctx = context();
-    const selection = node === undefined ? undefined : { node: [node] };
-    for (const check of applicable(ctx)) {
-      const { cells, worstCase } = planRun([check], ctx, selection, nobody);
-      const world = new World(['n1', 'n2', 'n3']);
-      const { asked: sent } = play(ctx, world, [{ ...check, cells: () => cells.map(({ cell }) => cell) }]);
-      expect(world.chats, check.id).toBeLessThanOrEqual(worstCase.completions);
-      expect(mostRequests(sent), check.id).toBeLessThanOrEqual(worstCase.requests);
+  test.each([undefined, 'aisbf-1', 'aisbf-3'])('and that of every check within its plan, of all nodes or one (%s)', (node) => {
+    const selection = node === undefined ? {} : { node: [node] };
+    for (const check of applicable) {
+      const { worstCase } = planRun([check], ctx, selection, (text) => expect.unreachable(text));
+      expectWithin(rerun({ record, checks: [check], selection, ...labOf(3) }), worstCase, check.id);
     }
   });
 });

@@ -2,13 +2,17 @@
 
 import { describe, expect, it, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { alice, baseCluster, context, ops } from '../../../testing/checks/context.js';
-import { play } from '../../../testing/checks/play.js';
-import { World } from '../../../testing/checks/world.js';
+import { baseCluster, context, ops } from '../../../testing/checks/context.js';
+import { http, instead } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { rerun } from '../../../testing/stored/rerun.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { parseCluster } from '../../cluster-file/load.js';
 import { canPass } from '../../diagnose/exit-code.js';
+import type { RunRecord } from '../../record/events.js';
+import { consistency } from '../consistency/check.js';
 import { allChecks, checkById } from '../registry.js';
+import { sharedCache } from '../shared-cache/check.js';
 import { sharedDatabase } from '../shared-database/check.js';
 import { DECLARATIONS } from './declare.js';
 import { notEvaluated, undeclared, worst } from './results.js';
@@ -64,12 +68,16 @@ describe('a check without its subject', () => {
   ])('%s: %s', (id, line) => expect(checkById(id)?.notApplicable(ctx)).toContain(line));
 });
 
+/** The healthy lab, of which the cluster file does not name the database. */
+function withoutMysql(): RunRecord {
+  const { mysql: _, ...cluster } = healthy().started.cluster;
+  return { ...healthy(), started: { ...healthy().started, cluster } };
+}
+
 test('what is compared with rows names MySQL where none is declared', () => {
-  const { mysql: _, ...rest } = baseCluster;
   const item = { id: 'users', request: 'GET /version', as: 'ops', expect: 'rows' as const, sql: 'SELECT 1' };
-  const ctx = { ...context(), cluster: { ...rest, consistency: [item] } };
-  const { verdicts } = play(ctx, new World(['n1', 'n2', 'n3']), [checkById('consistency') ?? sharedDatabase]);
-  expect(verdicts.get('consistency/n1/-/-/-/users')).toMatchObject({
+  const { results } = rerun({ record: withoutMysql(), checks: [consistency], cluster: { consistency: [item] } });
+  expect(results.get('consistency/aisbf-1/-/-/-/users')).toMatchObject({
     status: 'not-evaluated',
     data: { declare: 'mysql' },
     reason: expect.stringContaining('add mysql: { url:'),
@@ -91,10 +99,9 @@ describe('shared-database', () => {
   });
 
   it('without any user names one to declare, also where rows may be written', () => {
-    const ctx = context({ identities: [ops], routes: [] });
-    const { verdicts } = play(ctx, new World(['n1', 'n2', 'n3']), [sharedDatabase]);
-    expect(verdicts.get('shared-database/n1/-/-/-/-')).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
-    expect(verdicts.get('shared-database/-/-/-/-/schema')?.status).toBe('pass');
+    const { results } = rerun({ checks: [sharedDatabase], cluster: { identities: [ops], routes: [] } });
+    expect(results.get('shared-database/aisbf-1/-/-/-/-')).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
+    expect(results.get('shared-database/-/-/-/-/schema')?.status).toBe('pass');
   });
 });
 
@@ -109,13 +116,13 @@ describe('the worst of verdicts', () => {
   });
 
   it('so a budget is told where a second writer only lacks the database', () => {
-    const { mysql: _, ...rest } = baseCluster;
-    const routes = baseCluster.routes.filter(({ id }) => id === 'direct-alpha' || id === 'alice-own');
-    const ctx = { ...context(), cluster: { ...rest, identities: [ops, alice], routes } };
-    const world = new World(['n1', 'n2', 'n3']);
-    world.node('n1').override = ({ path }) =>
-      path === ctx.contract.endpoints.providers.path ? { kind: 'withheld', because: 'budget', detail: 'the budget is used up' } : undefined;
-    const { verdicts } = play(ctx, world, [checkById('shared-cache') ?? sharedDatabase]);
-    expect(verdicts.get('shared-cache/n1/-/-/-/write')).toMatchObject({ status: 'not-evaluated', data: { because: 'budget' } });
+    const routes = healthy().started.cluster.routes.filter(({ id }) => id === 'direct-alpha' || id === 'alice-own');
+    const usedUp = instead(http({ node: 'aisbf-1', path: '/api/v1/providers' }), {
+      kind: 'withheld',
+      because: 'budget',
+      detail: 'the budget is used up',
+    });
+    const { results } = rerun({ record: withoutMysql(), checks: [sharedCache], cluster: { routes }, edits: [usedUp] });
+    expect(results.get('shared-cache/aisbf-1/-/-/-/write')).toMatchObject({ status: 'not-evaluated', data: { because: 'budget' } });
   });
 });
