@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { context } from '../../testing/checks/context.js';
 import { judged } from '../../testing/checks/judged.js';
-import { play } from '../../testing/checks/play.js';
-import { World } from '../../testing/checks/world.js';
-import type { CheckContext } from '../checks/core/check.js';
+import { unanswered } from '../../testing/checks/outcomes.js';
+import { type Edit, http, instead } from '../../testing/stored/edits.js';
+import { healthy } from '../../testing/stored/records.js';
+import { contextOf, rerun } from '../../testing/stored/rerun.js';
+import type { Check, CheckContext } from '../checks/core/check.js';
 import { Drive } from '../checks/core/drive.js';
 import { judgeCase } from '../checks/core/judge-case.js';
 import { fail, pass, unknown } from '../checks/core/results.js';
 import { asNobody, toNode } from '../checks/probes/http.js';
+import { sameInventory } from '../checks/same-inventory/check.js';
 import { assess } from '../run/assess.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 import { nodeEndpoint, readerOf } from './endpoint.js';
@@ -34,17 +36,18 @@ const base = {
   },
 } satisfies EarlierCheck;
 
-const ctx = context();
-const world = () => new World(['n1', 'n2', 'n3']);
-const testCase = { check: 'own', node: 'n1' };
-const codes = (check: EarlierCheck, given = world()) =>
-  [...play(ctx, given, [defineCheck(check)]).verdicts.values()].map(({ status, code }) => `${status} ${code}`);
+const ctx = contextOf();
+/** The healthy lab with nothing sent beforehand: these tests count what a check has seen. */
+const record = { ...healthy(), observations: healthy().observations.map((one) => ({ ...one, round: one.round + 1 })) };
+const run = (checks: readonly Check[], edits: readonly Edit[] = []) => rerun({ record, checks, edits });
+const down = (node: string): readonly Edit[] => [instead(http({ node }), unanswered('refused'))];
+const testCase = { check: 'own', node: 'aisbf-1' };
+const codes = (check: EarlierCheck, edits: readonly Edit[] = []) =>
+  [...run([defineCheck(check)], edits).results.values()].map(({ status, code }) => `${status} ${code}`);
 
 describe('a check that lists its probes', () => {
   it('is probed and judged', () => {
-    const own = world();
-    own.node('n2').override = () => ({ kind: 'unanswered', class: 'refused', message: '' });
-    expect(codes(base, own)).toEqual(['pass ok', 'fail no-answer', 'pass ok']);
+    expect(codes(base, down('aisbf-2'))).toEqual(['pass ok', 'fail no-answer', 'pass ok']);
   });
 
   it('lists again what depends on the responses before', () => {
@@ -54,18 +57,18 @@ describe('a check that lists its probes', () => {
       asks({ node = '' }, own, seen) {
         const wanted = ['/', '/api/models', '/api/v1/models'].map((path) => page(own, node, path));
         const known = wanted.findIndex(({ key }) => seen.get(key) === undefined);
-        if (node === 'n1') paths.push([...seen.all()].map(({ question }) => (question.kind === 'http' ? question.path : undefined)));
+        if (node === 'aisbf-1') paths.push([...seen.all()].map(({ question }) => (question.kind === 'http' ? question.path : undefined)));
         return known === -1 ? [] : wanted.slice(known, known + 1);
       },
     });
-    const { asked } = play(ctx, world(), [rounds]);
-    expect(asked).toHaveLength(9);
+    const { sent } = run([rounds]);
+    expect(sent).toHaveLength(9);
     expect(paths.slice(0, 2)).toEqual([[], ['/', '/', '/']]);
   });
 
   it('is called again when all probes of a phase came back, and may then want others', () => {
-    const chat = { ...page(ctx, 'n1', '/b'), key: 'a write', effect: 'mutates' as const };
-    const reads = ['/', '/api/models'].map((path) => page(ctx, 'n1', path));
+    const chat = { ...page(ctx, 'aisbf-1', '/b'), key: 'a write', effect: 'mutates' as const };
+    const reads = ['/', '/api/models'].map((path) => page(ctx, 'aisbf-1', path));
     const counts: number[] = [];
     const check = defineCheck({
       ...base,
@@ -76,7 +79,7 @@ describe('a check that lists its probes', () => {
     });
     const drive = new Drive();
     drive.add(judgeCase(check, testCase, ctx));
-    const { seen } = play(ctx, world(), [defineCheck({ ...base, asks: () => reads })]);
+    const { seen } = run([defineCheck({ ...base, asks: () => reads })]);
     const only = (key: string): Seen => ({ get: (one) => (one === key ? seen.get(one) : undefined), all: () => [] });
     const threw = (_: unknown, error: unknown): never => {
       throw error;
@@ -95,19 +98,20 @@ describe('a check that lists its probes', () => {
       asks: () => [],
       judge: (_testCase, _ctx, seen) => (Array.from(seen.all()).length === 3 ? pass('three', []) : unknown('inconclusive', 'too early')),
     });
-    expect([...play(ctx, world(), [silent, defineCheck(base)]).verdicts.values()][0]).toMatchObject({ status: 'pass' });
+    expect([...run([silent, defineCheck(base)]).results.values()][0]).toMatchObject({ status: 'pass' });
   });
 
   it('finds nothing in a record in place of what was not sent', () => {
     const check = defineCheck({
       ...base,
-      judge: (_testCase, _ctx, seen) => (seen.get(page(ctx, 'n1', '/').key) === undefined ? fail('withheld', 'absent') : pass('there', [])),
+      judge: (_testCase, _ctx, seen) =>
+        seen.get(page(ctx, 'aisbf-1', '/').key) === undefined ? fail('withheld', 'absent') : pass('there', []),
     });
     expect(judged(check, testCase, ctx, { get: () => undefined, all: () => [] })).toMatchObject({ status: 'fail' });
   });
 
   it('keeps its factors, and its result where they cannot be told', () => {
-    const { seen } = play(ctx, world(), [defineCheck(base)]);
+    const { seen } = run([defineCheck(base)]);
     const withFactors = defineCheck({ ...base, factors: () => ({ provider: 'alpha' }) });
     expect(judged(withFactors, testCase, ctx, seen)).toMatchObject({ status: 'pass', factors: { provider: 'alpha' } });
     const broken = defineCheck({
@@ -131,15 +135,15 @@ describe('a check that lists its probes', () => {
     drive.add(judgeCase(broken, testCase, ctx));
     drive.advance({ get: () => undefined, all: () => [] }, (_, error) => errors.push(error));
     expect(errors).toEqual([new Error('no list')]);
-    expect(judged(broken, testCase, ctx, play(ctx, world(), [defineCheck(base)]).seen)).toMatchObject({ status: 'pass' });
+    expect(judged(broken, testCase, ctx, run([defineCheck(base)]).seen)).toMatchObject({ status: 'pass' });
   });
 });
 
 describe('defineCheck', () => {
   it('leaves the functions of a check callable as they were written', () => {
     const check = defineCheck(base);
-    const { seen } = play(ctx, world(), [check]);
-    expect(check.asks(testCase, ctx)).toEqual([page(ctx, 'n1', '/')]);
+    const { seen } = run([check]);
+    expect(check.asks(testCase, ctx)).toEqual([page(ctx, 'aisbf-1', '/')]);
     expect(check.judge(testCase, ctx, seen)).toMatchObject({ status: 'pass', code: 'ok' });
   });
 
@@ -164,7 +168,7 @@ describe('defineCheck', () => {
 });
 
 it('assess takes a check that defineCheck never saw', () => {
-  const { seen } = play(ctx, world(), [defineCheck(base)]);
+  const { seen } = run([defineCheck(base)]);
   const started = {
     type: 'run-started',
     record: 1,
@@ -180,22 +184,20 @@ it('assess takes a check that defineCheck never saw', () => {
 });
 
 describe('the state of what is read', () => {
-  const { seen } = play(ctx, world());
+  const { seen } = run([sameInventory]);
 
   it('is pending with the probes that are missing, then known with its evidence', () => {
     const nothing: Seen = { get: () => undefined, all: () => [] };
-    expect(nodeEndpoint(ctx, nothing, 'n1', 'rotations')).toMatchObject({ kind: 'pending', ask: [{ path: '/health' }] });
-    expect(nodeEndpoint(ctx, seen, 'n1', 'rotations')).toMatchObject({
+    expect(nodeEndpoint(ctx, nothing, 'aisbf-1', 'rotations')).toMatchObject({ kind: 'pending', ask: [{ path: '/health' }] });
+    expect(nodeEndpoint(ctx, seen, 'aisbf-1', 'rotations')).toMatchObject({
       kind: 'known',
       evidence: [expect.stringContaining('/api/rotations')],
     });
-    expect(readerOf(ctx, seen, 'n1', 'rotations')).toEqual({ kind: 'known', value: { kind: 'identity', id: 'ops' }, evidence: [] });
+    expect(readerOf(ctx, seen, 'aisbf-1', 'rotations')).toEqual({ kind: 'known', value: { kind: 'identity', id: 'ops' }, evidence: [] });
   });
 
   it('is lost with the result that follows', () => {
-    const own = world();
-    own.node('n1').override = () => ({ kind: 'unanswered', class: 'refused', message: '' });
-    const state = nodeEndpoint(ctx, play(ctx, own).seen, 'n1', 'rotations');
+    const state = nodeEndpoint(ctx, run([sameInventory], down('aisbf-1')).seen, 'aisbf-1', 'rotations');
     expect(state).toMatchObject({ kind: 'lost', verdict: { status: 'fail', code: 'no-answer' } });
   });
 });

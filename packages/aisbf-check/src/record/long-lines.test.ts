@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { playedRecord } from '../../testing/record/played-record.js';
+import { healthy } from '../../testing/stored/records.js';
 import { readRecord } from './reader.js';
 import { splitLines } from './record-lines.js';
 
@@ -27,7 +27,7 @@ test('the work for a long line does not grow with the square of its length', asy
 test('a record with an event of 50 MB is read whole', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-long-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const { started, decided, ended } = playedRecord({ checks: [] });
+  const { started, decided, ended } = healthy();
   const events = [started, { ...decided, why: 'x'.repeat(LINE_LENGTH) }, ended];
   await writeFile(join(folder, 'long'), events.map((event) => `${JSON.stringify(event)}\n`).join(''));
   const record = await readRecord(join(folder, 'long'));

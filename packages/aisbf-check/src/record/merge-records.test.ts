@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { World } from '../../testing/checks/world.js';
-import { type PlayedRun, playedRecord } from '../../testing/record/played-record.js';
+import { answered } from '../../testing/checks/outcomes.js';
+import { type PartOptions, partRecord } from '../../testing/record/part-record.js';
+import { httpOf, instead } from '../../testing/stored/edits.js';
+import { healthy, stored } from '../../testing/stored/records.js';
 import { allChecks } from '../checks/registry.js';
-import type { Cluster } from '../cluster-file/cluster.js';
+import { oncePer } from '../model/once.js';
 import { renderShort } from '../report/short.js';
 import { type Assessment, assess } from '../run/assess.js';
 import type { RunRecord } from './events.js';
@@ -10,65 +12,52 @@ import { mergeRecords } from './merge-records.js';
 import { recordOf } from './reader.js';
 import { runEvents } from './run-events.js';
 
-/** Chats of as many models as there are shards, and a rotation over two providers. */
-const clusterFor = (shards: number): Partial<Cluster> => ({
-  routes: [
-    ...Array.from({ length: shards }, (_, at) => ({
-      id: `r${at}`,
-      model: `${at % 3 === 0 ? 'beta' : 'alpha'}/m${at}`,
-      identities: ['ops'],
-      expect: { status: 200 },
-    })),
-    { id: 'support', model: 'rotation:support', identities: ['ops'], expect: { status: 200 } },
-  ],
+/** Chats of so many models, which get the responses of the recorded ones, and a rotation over two providers. */
+const ofModels = (count: number): PartOptions => ({
+  cluster: {
+    routes: [
+      ...Array.from({ length: count }, (_, at) => ({
+        id: `r${at}`,
+        model: `${at % 3 === 0 ? 'beta' : 'alpha'}/m${at}`,
+        identities: ['ops'],
+        expect: { status: 200 },
+      })),
+      { id: 'support', model: 'rotation:support-private-rotation', identities: ['ops'], expect: { status: 200 } },
+    ],
+  },
+  rename: (text) => text.replaceAll(/\b(alpha|beta)\/m\d+/g, '$1/chat-model').replaceAll(/\|model:m\d+/g, '|model:chat-model'),
 });
 
-const assessed = (record: RunRecord): Assessment => assess(record, allChecks, { now: new Date('2026-01-01') });
+/** A check that the record does not name finds no responses in it. */
+const checksOf = ({ started }: RunRecord) => allChecks.filter(({ id }) => started.checks.some((check) => check.id === id));
+const partOf = (source: RunRecord, options: PartOptions = {}): RunRecord => partRecord(source, { checks: checksOf(source), ...options });
+
+const assessed = oncePer((record: RunRecord): Assessment => assess(record, allChecks, { now: new Date(record.started.at) }));
 const documentOf = (record: RunRecord) => assessed(record).document;
 
-/** A balancer that gives the chats of a model to the same node whenever they come: in turns it would depend on what else is sent. */
-function withSteadyBalancer(world: World): void {
-  const names = Object.keys(world.nodes);
-  world.affinity = ({ chat, body }) => {
-    const number = /\/m(\d+)"/.exec(JSON.stringify(body) ?? '')?.[1];
-    return chat === undefined ? undefined : names[Number(number ?? 0) % names.length];
-  };
-}
+const shardsOf = (source: RunRecord, of: number, options: PartOptions = {}): readonly RunRecord[] =>
+  Array.from({ length: of }, (_, at) => partOf(source, { ...options, shard: { index: at + 1, of } }));
 
-const WORLDS: readonly (readonly [number, string, (world: World) => void])[] = [
-  [20, 'healthy', () => undefined],
-  [
-    5,
-    'with a node that is down',
-    (world) => {
-      world.node('n2').down = true;
-    },
-  ],
-  [
-    5,
-    'with a provider that fails on one node, and a node on another database',
-    (world) => {
-      world.node('n3').failingProviders.push('beta');
-      world.node('n1').db = 'clone';
-    },
-  ],
-];
+const DOWN = 'node-down@aisbf-2';
+/** Of the node wenajece. */
+const OTHER_DATABASE = 'node-on-other-database@aisbf-2';
 
-const shardsOf = (run: PlayedRun, of: number): readonly RunRecord[] =>
-  Array.from({ length: of }, (_, at) => playedRecord({ ...run, shard: { index: at + 1, of } }));
+const betaFails = instead(
+  ({ kind, factors }, one) =>
+    kind === 'http' && (httpOf(one)?.servedBy?.node ?? factors.node) === 'lokilozo' && factors.provider === 'beta',
+  answered(500, { detail: "Error code: 500 - {'error': {'message': 'down'}}" }),
+);
 
 describe('a cluster in shards', () => {
   // Several shards need the same listings and control chats.
-  it.each(WORLDS)('%i, %s: the merged records give the same document, byte for byte', (shards, _, breaks) => {
-    const run: PlayedRun = {
-      cluster: clusterFor(shards),
-      breaks: (world) => {
-        withSteadyBalancer(world);
-        breaks(world);
-      },
-    };
-    const merged = mergeRecords(shardsOf(run, shards).toReversed());
-    const whole = playedRecord(run);
+  it.each([
+    [20, 'healthy', 'healthy-lab', ofModels(20), 0],
+    [5, 'with a node that is down', DOWN, {}, 1],
+    [5, 'with a provider that fails on one node, and a node on another database', OTHER_DATABASE, { edits: [betaFails] }, 1],
+  ])('%i, %s: the merged records give the same document, byte for byte', (shards, _, name, options, exitCode) => {
+    const merged = mergeRecords(shardsOf(stored(name), shards, options).toReversed());
+    const whole = partOf(stored(name), options);
+    expect(documentOf(whole).exitCode).toBe(exitCode);
     expect(JSON.stringify(documentOf(merged), null, 1)).toBe(JSON.stringify(documentOf(whole), null, 1));
     // For people, it is what was sent.
     expect(merged.ended?.spent.requests).toBeGreaterThan(whole.ended?.spent.requests ?? 0);
@@ -76,7 +65,7 @@ describe('a cluster in shards', () => {
 });
 
 describe('three shards', () => {
-  const shards = shardsOf({}, 3);
+  const shards = shardsOf(healthy(), 3);
   const [first, second, third] = shards;
   if (first === undefined || second === undefined || third === undefined) throw new Error('no shards');
 
@@ -99,9 +88,7 @@ describe('three shards', () => {
   });
 
   it('a part in which something fails names no cause', () => {
-    const { document } = assessed(
-      playedRecord({ shard: { index: 1, of: 3 }, breaks: (world) => void Object.assign(world.node('n1'), { down: true }) }),
-    );
+    const { document } = assessed(partOf(stored(DOWN), { shard: { index: 1, of: 3 } }));
     expect(document.exitCode).toBe(1);
     expect(document.findings).toMatchObject([{ id: 'shard-fails', culprits: [], next: 'aisbf-check merge RECORD...' }]);
   });
@@ -118,13 +105,13 @@ describe('three shards', () => {
     ['twice the same', first, /both shard 1 of 3\. Please name each shard once/],
     ['of another run', changed({ shard: { index: 2, of: 3, run: 'other' } }), /their seeds differ, so they are of different runs/],
     ['of another division', changed({ shard: { index: 2, of: 4, run: 'seed-1' } }), /one is of 3 shards and the other of 4/],
-    ['of another version', changed({ tool: '0.0.9' }), /aisbf-check 0\.1\.0 made one and 0\.0\.9 the other/],
+    ['of another version', changed({ tool: '0.0.9' }), `aisbf-check ${first.started.tool} made one and 0.0.9 the other`],
     [
       'of another cluster file',
       changed({ cluster: { ...second.started.cluster, environment: 'staging' } }),
       /cluster files differ in environment/,
     ],
-    ['a whole run', playedRecord(), /is a whole run\. Please name the shards of one run/],
+    ['a whole run', healthy(), /is a whole run\. Please name the shards of one run/],
   ])('%s: refused', (_, other, said) => {
     expect(() => mergeRecords([first, other])).toThrow(said);
   });
@@ -132,14 +119,12 @@ describe('three shards', () => {
 
 describe('two vantage points with two shards each', () => {
   const parts = ['home', 'office'].flatMap((vantage) =>
-    [1, 2].map((index) =>
-      playedRecord({ vantage, shard: { index, of: 2 }, breaks: (world) => void Object.assign(world.node('n2'), { db: 'clone' }) }),
-    ),
+    [1, 2].map((index) => partOf(stored(OTHER_DATABASE), { vantage, shard: { index, of: 2 } })),
   );
 
   it('are one run', () => {
     const { view, document } = assessed(mergeRecords(parts));
-    expect(document.findings).toMatchObject([{ id: 'node-on-another-database', culprits: [{ factor: 'node', level: 'n2' }] }]);
+    expect(document.findings).toMatchObject([{ id: 'node-on-another-database', culprits: [{ factor: 'node', level: 'wenajece' }] }]);
     expect(view.vantages?.map(({ vantage, cells }) => [vantage, cells.length])).toEqual([
       ['home', view.cells.length / 2],
       ['office', view.cells.length / 2],

@@ -1,11 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { World } from '../../../testing/checks/world.js';
-import { playedRecord } from '../../../testing/record/played-record.js';
+import { unanswered } from '../../../testing/checks/outcomes.js';
+import { partRecord } from '../../../testing/record/part-record.js';
+import { http, instead } from '../../../testing/stored/edits.js';
+import { healthy, stored } from '../../../testing/stored/records.js';
 import { defineCheck } from '../../checks/core/check.js';
 import { fail } from '../../checks/core/results.js';
 import { allChecks } from '../../checks/registry.js';
+import { tls } from '../../checks/tls/check.js';
 import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { recordOf } from '../../record/reader.js';
@@ -23,13 +26,13 @@ const eventsOf = (text: string): readonly unknown[] =>
     .filter((line) => line !== '' && !line.startsWith('#'))
     .map((line) => JSON.parse(line));
 
-const stored = (name: string): readonly unknown[] => eventsOf(readFileSync(join(records, name), 'utf8'));
+const fixture = (name: string): readonly unknown[] => eventsOf(readFileSync(join(records, name), 'utf8'));
 const exported = (record: RunRecord, checks = allChecks) =>
   exportRecord(record, checks, { words: publicWords(), name: 'ticket.ndjson', now });
 const findingsIn = (record: RunRecord) => assess(record, allChecks, { now }).document.findings;
 
 describe('an exported record', () => {
-  const record = recordOf(stored('0.99.87-n3-on-another-database.ndjson'));
+  const record = recordOf(fixture('0.99.87-n3-on-another-database.ndjson'));
   let ticket: ReturnType<typeof exportRecord>;
   beforeAll(() => {
     ticket = exported(record);
@@ -95,7 +98,7 @@ describe('what is on no list', () => {
   it.each(['0.99.87-healthy.ndjson', '0.99.92-as-released.ndjson'])(
     'does not get into an export, in whatever field it stands (%s)',
     (name) => {
-      const events = stored(name).map(spoiled);
+      const events = fixture(name).map(spoiled);
       expect(JSON.stringify(events).split(CANARY).length).toBeGreaterThan(1_000);
       const lines = exported(recordOf(events)).text.split('\n');
       expect(lines.filter((line) => line.toLowerCase().includes(CANARY.toLowerCase()))).toEqual([]);
@@ -120,7 +123,7 @@ describe('a check that only the exporter has', () => {
       },
       worstCase: () => ({ requests: 0, completions: 0 }),
     });
-    const { planned, ...rest } = recordOf(stored('0.99.87-healthy.ndjson'));
+    const { planned, ...rest } = recordOf(fixture('0.99.87-healthy.ndjson'));
     if (planned === undefined) throw new Error('Failed to read the fixture: it has no plan.');
     const record = { ...rest, planned: { ...planned, cells: [...planned.cells, { check: 'own-check', node: 'n1' }] } };
     const { text } = exported(record, [...allChecks, own]);
@@ -130,19 +133,30 @@ describe('a check that only the exporter has', () => {
 });
 
 describe('an export of a merged record', () => {
-  const breaks = (world: World): void => void Object.assign(world.node('n2'), { down: true });
-  const cluster = { routes: [{ id: 'direct-alpha', model: 'alpha/m1', identities: ['ops'], expect: { status: 200 } }] };
+  const down = [instead(http({ node: 'aisbf-2' }), unanswered('refused'))];
+  const nodeDown = stored('node-down@aisbf-2');
+  const oneRoute = ({ started }: RunRecord) => ({ routes: started.cluster.routes.filter(({ model }) => model === 'alpha/chat-model') });
+  const cluster = oneRoute(healthy());
   const results = ({ view, document }: Assessment) => ({
     cells: view.cells.map(({ id, verdict }) => [id, verdict.status, verdict.code]),
     findings: document.findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]),
   });
 
   it.each([
-    ['shards', [1, 2].map((index) => playedRecord({ cluster, breaks, shard: { index, of: 2 } })), ['node-unreachable', 'n2']],
+    [
+      'shards',
+      [1, 2].map((index) => partRecord(nodeDown, { cluster: oneRoute(nodeDown), shard: { index, of: 2 } })),
+      ['node-unreachable', 'guwebalo'],
+    ],
     [
       'vantage points',
-      [playedRecord({ cluster, vantage: 'home' }), playedRecord({ cluster, breaks, vantage: 'office' })],
-      ['vantage-cannot-reach', 'n2', 'office'],
+      [partRecord(healthy(), { cluster, vantage: 'home' }), partRecord(healthy(), { cluster, edits: down, vantage: 'office' })],
+      ['vantage-cannot-reach', 'aisbf-2', 'office'],
+    ],
+    [
+      'handshakes',
+      ['home', 'office'].map((vantage) => partRecord(stored('node-certificate-expires-soon@aisbf-3'), { checks: [tls], vantage })),
+      ['certificate-expires-soon', 'xilokimu'],
     ],
   ])('of %s has the same results and findings', (_, parts, finding) => {
     const record = mergeRecords(parts);
