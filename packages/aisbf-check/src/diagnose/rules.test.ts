@@ -1,47 +1,44 @@
 import { describe, expect, it } from 'vitest';
-import { scenarios } from '../../testing/diagnose/scenarios.js';
-import { type Names, names, otherNames, viewOf } from '../../testing/diagnose/view-builder.js';
+import { diagnosed, named } from '../../testing/stored/diagnosed.js';
+import { http, instead } from '../../testing/stored/edits.js';
+import { healthy } from '../../testing/stored/records.js';
+import { ofEdits, scenarios } from '../../testing/stored/scenarios/all.js';
+import { lost } from '../../testing/stored/scenarios/parts.js';
+import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
+import { across, findingsOf, narrowed, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
+import { withResults } from '../../testing/stored/with-results.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
-import { oncePer } from '../model/once.js';
-import { diagnoseFully } from './diagnose.js';
 import { catalogue } from './findings/catalogue.js';
 import { failed } from './look.js';
 import { pageRules } from './name/page-rules.js';
 
-const now = new Date('2026-05-05T12:00:00Z');
-
-const written = (finding: Finding): readonly string[] => finding.culprits.map((suspect) => `${suspect.factor}:${suspect.level}`).toSorted();
-
-type Marks = (n: Names) => Parameters<typeof viewOf>[0];
-
-/** Neither a view nor what is found in it is changed by anybody, so that all tests of a scenario look at one. */
-const judged = (marks: Marks) =>
-  oncePer((n: Names) => {
-    const view = viewOf(marks(n), { names: n });
-    return { view, ...diagnoseFully(view, now) };
-  });
+const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>
+  findings.map(({ id, culprits, evidence: { inside, outside }, attribution, checks }) => ({
+    id,
+    attribution,
+    inside,
+    outside,
+    checks: checks.toSorted(),
+    culprits: culprits.map(({ factor, level }) => `${factor}:${translate(level)}`).toSorted(),
+  }));
 
 describe('a healthy cluster', () => {
   it('gives no finding and explains nothing', () => {
-    const { findings, explained } = diagnoseFully(viewOf([]), now);
+    const { findings, explained } = diagnosed(healthy());
     expect(findings).toEqual([]);
     expect(explained.size).toBe(0);
   });
 });
 
-describe.each(scenarios)('$title', ({ marks, expected }) => {
-  const of = judged(marks);
+// All that holds for every scenario stands in this file: another file may run in another process, which would judge each record again.
+describe.each(scenarios)('$title', (scenario) => {
+  const { run, says, attribution, unexplained = [] } = scenario;
 
-  it.each([
-    ['as named', names],
-    ['renamed', otherNames],
-  ])('gives one finding with its culprit, %s', (_, n) => {
-    const { findings } = of(n);
-    const { id, attribution, culprits } = expected(n);
-    expect(findings.map((finding) => finding.id)).toEqual([id]);
+  it('gives one finding with its culprit', () => {
+    const { findings } = run();
+    expect(named(findings)).toEqual([says]);
     const [finding] = findings;
-    expect(finding === undefined ? [] : written(finding)).toEqual(culprits.toSorted());
     if (attribution !== undefined) expect(finding?.attribution).toBe(attribution);
     expect(finding?.title.length, finding?.title).toBeLessThanOrEqual(70);
     expect(`${finding?.title} ${finding?.firstCheck}`).not.toMatch(/[{}*]/);
@@ -50,22 +47,22 @@ describe.each(scenarios)('$title', ({ marks, expected }) => {
   });
 
   it('says a next command with variables of the cluster file only', () => {
-    const { view, findings } = of(names);
-    const { cluster } = view.ctx;
-    const secrets = [...cluster.identities.map(({ token }) => token), cluster.mysql?.url, cluster.redis?.url];
+    const { view, findings } = run();
+    const { identities, mysql, redis } = view.ctx.cluster;
+    const secrets = [...identities.map(({ token }) => token), mysql?.url, redis?.url];
     const known = secrets.flatMap((secret) => secret?.name ?? []);
     const used = findings.flatMap(({ next }) => [...next.matchAll(/\$([A-Za-z_]\w*)/g)].map(([, name = '']) => name));
     expect(used.filter((name) => !known.includes(name))).toEqual([]);
   });
 
-  it('accounts for every cell that did not pass', () => {
-    const { view, explained } = of(names);
-    const left = view.cells.filter((testCase) => testCase.verdict.status !== 'pass' && !explained.has(testCase.id));
-    expect(left.map((testCase) => testCase.id)).toEqual([]);
+  it('accounts for every test case that applies and did not pass', () => {
+    const { view, explained } = run();
+    const left = view.cells.filter(({ id, verdict }) => !['pass', 'not-applicable'].includes(verdict.status) && !explained.has(id));
+    expect(left.map(({ id }) => id)).toEqual(unexplained);
   });
 
   it('says which failures are inside, and none outside', () => {
-    const { view, findings } = of(names);
+    const { view, findings } = run();
     const { inside, outside } = findings[0]?.evidence ?? {
       inside: { failed: -1, of: 0 },
       outside: { failed: -1 },
@@ -74,17 +71,36 @@ describe.each(scenarios)('$title', ({ marks, expected }) => {
     if (view.cells.some(failed)) expect(inside.failed).toBeGreaterThan(0);
     expect(inside.failed).toBeLessThanOrEqual(inside.of);
   });
+
+  it('is found again by a next command that diagnoses again', () => {
+    const { view, findings } = run();
+    for (const { id, next } of findings.filter((one) => one.next.startsWith('aisbf-check diagnose')))
+      expect(
+        findingsOf(narrowed(view, next)).map((finding) => finding.id),
+        next,
+      ).toContain(id);
+  });
+
+  it('is found from two places as from one', () => {
+    const { view } = run();
+    expect(named(across({ home: view, office: view }))).toEqual([says]);
+  });
+
+  it('is found under other names and in reverse order', () => {
+    const { view, findings } = run();
+    // The labs of the corpus drew their own names.
+    const [other, translate] = ofEdits.includes(scenario) ? [underOtherNames(view), withOtherNames<string>] : [view];
+    expect(shapeOf(findingsOf(reversed(other)))).toEqual(shapeOf(findings, translate));
+  });
 });
 
 it('the run that follows reads the same file and is allowed what this one was: without completions it would show nothing', () => {
-  const [node = ''] = names.nodes;
-  const failing = viewOf([
-    { where: ({ check, node: own }) => check === 'route-matrix' && own === node, verdict: { code: 'internal-error' } },
+  const failing = withResults(diagnosed(healthy()).view, [
+    { where: ({ check, node }) => check === 'route-matrix' && node === 'aisbf-1', code: 'internal-error', evidence: [] },
   ]);
   const nextWith = (allow: readonly Allowance[], file?: string) => {
     const cluster = { ...failing.ctx.cluster, allow, ...(file === undefined ? {} : { file }) };
-    const view = { ...failing, ctx: { ...failing.ctx, cluster } };
-    return diagnoseFully(view, now).findings.map(({ next }) => next);
+    return findingsOf({ ...failing, ctx: { ...failing.ctx, cluster } }).map(({ next }) => next);
   };
   expect(nextWith(['spends'])).toEqual(['aisbf-check diagnose --check route-matrix,node-health --allow spends --all']);
   expect(nextWith([])).toEqual(['aisbf-check diagnose --check route-matrix,node-health --all']);
@@ -94,14 +110,8 @@ it('the run that follows reads the same file and is allowed what this one was: w
 });
 
 it('a node whose name leads to no address is looked up, not asked', () => {
-  const node = names.nodes[0] ?? '';
-  const down = viewOf([
-    {
-      where: (testCase) => testCase.node === node && testCase.entry !== 'balancer',
-      verdict: { code: 'no-answer', data: { class: 'dns' } },
-    },
-  ]);
-  const finding = diagnoseFully(down, now).findings.find(({ id }) => id === 'node-unreachable');
+  const { findings } = diagnosedWith({ checks: ['node-health', 'node-models'], edits: [instead(http({ node: 'aisbf-1' }), lost('dns'))] });
+  const finding = findings.find(({ id }) => id === 'node-unreachable');
   expect(finding?.next).toMatch(/^getent hosts \S+$/);
   expect(finding?.firstCheck).toContain('host name');
 });
@@ -112,7 +122,7 @@ describe('the scenarios', () => {
     const general =
       /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails)$/;
     // Pages that name themselves have a test of their own.
-    const shown = new Set<string>([...scenarios.map(({ expected }) => expected(names).id), ...pageRules.map(({ id }) => id)]);
+    const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...pageRules.map(({ id }) => id)]);
     expect(Object.keys(catalogue).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
   });
 });

@@ -1,0 +1,125 @@
+import { isEqual } from 'es-toolkit';
+import type { Outcome } from '../../../src/model/observation.js';
+import type { ProbeRequest } from '../../../src/model/probe-request.js';
+import { answered } from '../../checks/outcomes.js';
+import { type Edit, http, httpOf, instead, patched, type Where } from '../edits.js';
+import { stored } from '../records.js';
+import { both, responding, toCluster, toNodes, unknownToken, withModel } from './parts.js';
+import { edited, type Scenario } from './scenario.js';
+
+const node = 'aisbf-3';
+const ACCESS = ['node-health', 'identities', 'auth-matrix'];
+
+const withoutPlace = (request: ProbeRequest) => request.kind === 'http' && [request.method, request.path, request.bearer];
+
+/** Every node responds as aisbf-3 did in that record. */
+const asThirdNode =
+  (name: string): Edit =>
+  ({ question }) => {
+    const isThird = http({ node });
+    const own = stored(name).observations.find(
+      (one) => isThird(one.question, one) && isEqual(withoutPlace(one.question), withoutPlace(question)),
+    );
+    return own && { outcome: own.outcome };
+  };
+
+const onAnothersPath: Where = (_, one) => httpOf(one)?.body.includes('your own user-specific') === true;
+const letIn = (where: Where): Edit =>
+  instead(
+    both(where, http({ method: 'GET' }), onAnothersPath),
+    answered(400, { detail: "Invalid config type. Use 'providers', 'rotations', or 'autoselects'" }),
+  );
+
+/** That node (default: every one) never shows the change of that name. */
+const neverShows = (name: string, only?: string): Edit =>
+  responding((response) => {
+    if (response.kind !== 'convergence') return undefined;
+    const changes = response.changes.map((change) => ({
+      ...change,
+      watched: change.watched.map((one) =>
+        change.name === name && one.node !== undefined && one.node === (only ?? one.node)
+          ? { node: one.node, asked: 20, lastMs: 5000 }
+          : one,
+      ),
+    }));
+    return { ...response, changes };
+  });
+
+/** The last response that they gave while that change of the test token was watched. */
+const stillSays = (change: string, outcome: Outcome, only?: string): Edit =>
+  instead(
+    both(http(only === undefined ? {} : { node: only }), ({ key }) => key.endsWith(` ${change}`)),
+    outcome,
+  );
+const knownUser = answered(403, { error: 'User tokens cannot access global endpoints.' });
+
+const listsNoProvider = (where: Where): Edit =>
+  patched(both(where, http({ path: '/api/u/probe/providers' })), () => ({ body: '{"providers":{}}' }));
+const CHANGES = ['node-health', 'identities', 'shared-database', 'revocation', 'config-convergence'];
+
+export const ofUsers: readonly Scenario[] = [
+  edited('the only global identity is a user', 'wrong-route-prefix: identity ops', {
+    checks: ['identities', 'node-models', 'same-inventory', 'route-matrix'],
+    edits: [instead(both(toCluster, http({ identity: 'ops' })), knownUser)],
+  }),
+  edited("a user's token is a global one", 'wrong-route-prefix: identity alice', {
+    checks: ['identities', 'route-matrix'],
+    edits: [
+      instead(
+        http({ identity: 'alice', path: /^\/api\/u\// }),
+        answered(403, { error: 'Global tokens cannot access user-specific endpoints.' }),
+      ),
+    ],
+  }),
+  edited('authentication is disabled on every node', 'authentication-disabled: setting auth.enabled', {
+    record: 'node-auth-off@earlier',
+    checks: ['identities', 'auth-matrix'],
+    edits: [asThirdNode('node-auth-off@earlier')],
+  }),
+  edited("a node accepts a user on another's path", 'node-accepts-forbidden-callers: node aisbf-3', {
+    checks: ACCESS,
+    edits: [letIn(http({ node }))],
+  }),
+  edited("every node accepts users on another's path", 'node-accepts-forbidden-callers: everything *', {
+    checks: ACCESS,
+    edits: [letIn(toNodes)],
+    attribution: 'everything',
+  }),
+  edited('no node accepts the sessions of another', 'sessions-not-shared: everything *', {
+    checks: ['node-health', 'dashboard-session'],
+    edits: [
+      instead(
+        (request) => request.kind === 'http' && request.to.kind === 'node' && request.jar?.endsWith(request.to.id) === false,
+        answered(303, '', { headers: { location: 'http://node.test/dashboard/login' } }),
+      ),
+    ],
+    attribution: 'everything',
+  }),
+  edited('every node keeps deleted tokens', 'node-keeps-revoked-tokens: everything *', {
+    checks: CHANGES,
+    edits: [neverShows('deleted'), stillSays('deleted', knownUser)],
+    attribution: 'everything',
+  }),
+  edited('a node shows a new token late', 'node-shows-changes-late: node aisbf-3', {
+    checks: CHANGES,
+    edits: [neverShows('added', node), stillSays('added', unknownToken, node)],
+  }),
+  edited('a node follows the database from far behind', 'node-shows-changes-late: node xilokimu', {
+    record: 'node-keeps-user-config@aisbf-3',
+    checks: CHANGES,
+    edits: [neverShows('added', 'xilokimu'), stillSays('added', unknownToken, 'xilokimu')],
+  }),
+  edited("a node lists a user's old configuration", 'node-stale-user-config: node aisbf-3', {
+    checks: [...ACCESS, 'same-user-config'],
+    edits: [listsNoProvider(http({ node }))],
+  }),
+  edited("every node lists a user's old configuration", 'node-stale-user-config: everything *', {
+    checks: [...ACCESS, 'same-user-config'],
+    edits: [listsNoProvider(toNodes)],
+    attribution: 'everything',
+  }),
+  edited("no node has a user's own provider", 'route-missing: route alice-own', {
+    checks: ['node-health', 'identities', 'route-matrix'],
+    edits: [instead(withModel(/alice-home/), answered(400, { detail: "User provider 'alice-home' not found. Available: []" }))],
+  }),
+];

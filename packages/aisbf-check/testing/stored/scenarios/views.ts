@@ -1,0 +1,76 @@
+import { parseArgs } from 'node:util';
+import { cloneDeepWith } from 'es-toolkit';
+import { diagnose } from '../../../src/diagnose/diagnose.js';
+import { seenOf } from '../../../src/diagnose/judge.js';
+import { mergedView } from '../../../src/diagnose/merged-view.js';
+import type { JudgedCase, RunView } from '../../../src/diagnose/rule.js';
+import type { Finding } from '../../../src/model/finding.js';
+import { Secret } from '../../../src/model/secret.js';
+import { mergeRecords } from '../../../src/record/merge-records.js';
+
+/** On the day of its record. */
+export const findingsOf = (view: RunView): readonly Finding[] => diagnose(view, new Date(view.record.started.at));
+
+/** What a run of that command would judge. */
+export function narrowed(view: RunView, command: string): RunView {
+  const options = { check: { type: 'string' }, node: { type: 'string' }, identity: { type: 'string' } } as const;
+  const { values } = parseArgs({ args: command.split(' ').slice(2), options, strict: false });
+  const fits = (wanted: unknown, own: string | undefined): boolean =>
+    wanted === undefined || own === undefined || String(wanted).replaceAll("'", '').split(',').includes(own);
+  const isLeft = ({ cell }: JudgedCase): boolean =>
+    fits(values.check, cell.check) && fits(values.node, cell.node) && fits(values.identity, cell.identity);
+  return { ...view, cells: view.cells.filter(isLeft) };
+}
+
+const seenFrom = (vantage: string, view: RunView): RunView => ({
+  ...view,
+  record: { ...view.record, started: { ...view.record.started, vantage } },
+});
+
+/** The findings of the same cluster from several places, by what is seen from each. */
+export function across(places: Readonly<Record<string, RunView>>): readonly Finding[] {
+  const views = Object.entries(places).map(([vantage, view]) => seenFrom(vantage, view));
+  const record = mergeRecords(views.map((view) => view.record));
+  if (record.merged === undefined) throw new Error('not merged');
+  return findingsOf(mergedView(record, record.merged, views));
+}
+
+/** They sort otherwise than the names that they replace. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  'aisbf-1': 'zeta-9',
+  'aisbf-2': 'm',
+  'aisbf-3': 'kappa',
+  ops: 'xx',
+  alice: 'zoe',
+  bob: 'al',
+  alpha: 'q1',
+  beta: 'b2',
+  gamma: 'a3',
+  staging: 'mirror',
+};
+const NAME = new RegExp(`\\b(?:${Object.keys(OTHER_NAMES).join('|')})\\b`, 'g');
+
+/** Names stand in keys too, as in counts by node. */
+export const withOtherNames = <T>(whole: T): T =>
+  cloneDeepWith(whole, (value: unknown) => {
+    if (typeof value === 'string') return value.replace(NAME, (name) => OTHER_NAMES[name] ?? name);
+    if (value instanceof Secret) return value;
+    if (typeof value !== 'object' || value === null || !Object.keys(value).some((key) => key in OTHER_NAMES)) return undefined;
+    return Object.fromEntries(Object.entries(value).map(withOtherNames));
+  });
+
+export function underOtherNames({ record, ctx, cells, seen }: RunView): RunView {
+  const [cluster, observations] = [withOtherNames(ctx.cluster), withOtherNames([...seen.all()])];
+  return {
+    record: { ...record, started: { ...record.started, cluster }, observations },
+    ctx: { ...ctx, cluster },
+    cells: withOtherNames(cells),
+    seen: seenOf(observations),
+  };
+}
+
+export const reversed = ({ ctx, cells, ...view }: RunView): RunView => ({
+  ...view,
+  ctx: { ...ctx, cluster: { ...ctx.cluster, nodes: ctx.cluster.nodes.toReversed() } },
+  cells: cells.toReversed(),
+});
