@@ -1,89 +1,127 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { answered } from '../../testing/checks/outcomes.js';
+import { type Edit, http, httpOf, instead, patched, type Where } from '../../testing/stored/edits.js';
 import {
-  balancerEjectsAll,
-  deadUpstream,
-  defaultPrefix,
-  inPattern,
-  lacksRotation,
-  memoryCache,
-  missedNode,
-  nodeDown,
-  nodeErrors,
-  nodeFlaps,
-  openNode,
-  otherDatabase,
-  providerDisabled,
-  providerDown,
-  refusedIdentity,
-  routeMissing,
-  sharedPrefix,
-} from '../../testing/diagnose/marks.js';
-import { type Mark, type Names, names, otherNames, viewOf } from '../../testing/diagnose/view-builder.js';
-import { diagnoseFully } from './diagnose.js';
+  both,
+  counted,
+  lost,
+  responding,
+  servedFromCache,
+  serverError,
+  unknownToken,
+  withModel,
+} from '../../testing/stored/scenarios/parts.js';
+import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
+import type { Outcome } from '../model/observation.js';
 
-const now = new Date('2026-05-05T12:00:00Z');
-const at0 = (n: Names): string => n.nodes[0] ?? '';
-const at1 = (n: Names): string => n.nodes[1] ?? '';
-const at2 = (n: Names): string => n.nodes[2] ?? '';
-const user = (n: Names): string => n.users[0] ?? '';
-const provider = (n: Names): string => n.providers[0] ?? '';
+/** A finding, and the record that shows it or the responses that do. */
+type Part = readonly [id: string, shownBy: string | readonly Edit[]];
 
-type Part = readonly [id: string, marks: (n: Names) => readonly Mark[]];
-const down: Part = ['node-unreachable', (n) => nodeDown(n, at2(n))];
-const errors: Part = ['node-completions-fail', (n) => nodeErrors(n, at1(n))];
-const stranger: Part = ['node-on-another-database', (n) => otherDatabase(n, [at1(n)])];
-const stranger0: Part = ['node-on-another-database', (n) => otherDatabase(n, [at0(n)])];
-const prefix: Part = ['response-prefix-is-default', defaultPrefix];
-const neighbour: Part = ['prefix-shared-with-environment', sharedPrefix];
-const memory: Part = ['node-uses-another-cache', (n) => memoryCache(at0(n))];
-const scope: Part = ['token-lacks-scope', (n) => refusedIdentity(n, user(n), 'scope-lacks-api')];
-const missing: Part = ['route-missing', (n) => routeMissing(n.rotations[1] ?? '')];
-const provided: Part = ['provider-down', (n) => providerDown(n, provider(n), n.nodes, 'upstream-failed', true)];
-const open: Part = ['node-authentication-disabled', (n) => openNode(n, at0(n))];
-const lacks: Part = ['node-config-differs', (n) => lacksRotation(n, at1(n))];
-const dead: Part = ['balancer-keeps-dead-node', deadUpstream];
-const overpriced: Part = ['provider-too-expensive', (n) => providerDown(n, provider(n), n.nodes, 'too-expensive', true)];
-const cutOff: Part = ['node-cannot-reach-provider', (n) => providerDown(n, provider(n), [at0(n)], 'upstream-failed', true)];
-const ejects: Part = ['balancer-fails', balancerEjectsAll];
-const misses: Part = ['balancer-misses-node', (n) => missedNode(at1(n))];
-const flaps: Part = ['node-drops-connections', (n) => nodeFlaps(n, at0(n))];
-const disabled: Part = ['node-disabled-provider', (n) => providerDisabled(n, provider(n), [at0(n)])];
-const stalls: Part = [
-  'node-long-responses-stall',
-  (n) => [inPattern(at0(n), 'no-answer', { class: 'headers-timeout', pattern: 'size', arrivedBytes: 1274, stalledBytes: 2827 })],
+/** What a node returns, directly and through the balancer, which still names it. */
+const returns = (node: string, where: Where, outcome: Outcome): Edit =>
+  patched(
+    both(where, (request, one) => [http({ node }), http({ balancer: node })].some((on) => on(request, one))),
+    (_, one) => httpOf({ ...one, outcome }) ?? {},
+  );
+
+const asUser: Where = (request) =>
+  request.kind === 'http' && (request.bearer.kind === 'ephemeral' || (request.bearer.kind === 'identity' && request.bearer.id !== 'ops'));
+const BAD_GATEWAY = '<h1>502 Bad Gateway</h1>';
+const noConnection = answered(500, { detail: 'All connection attempts failed' });
+
+const down = (node: string): Part => [
+  'node-unreachable',
+  [returns(node, http(), answered(502, BAD_GATEWAY)), instead(http({ node }), lost('refused'))],
+];
+const errors: Part = ['node-completions-fail', [returns('aisbf-2', http({ chat: true }), serverError)]];
+const stranger = (node: string): Part => ['node-on-another-database', [returns(node, asUser, unknownToken)]];
+const scope: Part = [
+  'token-lacks-scope',
+  [
+    patched(http({ identity: 'alice', path: /^\/api\/u\/alice\// }), () => ({
+      status: 403,
+      body: '{"error":"This token does not have API access."}',
+    })),
+  ],
+];
+const provided: Part = ['provider-down-covered', [instead(withModel(/"gamma\//), noConnection)]];
+const cutOff: Part = ['node-cannot-reach-provider', [returns('aisbf-1', withModel(/"alpha\//), noConnection)]];
+const disabled = (node: string): Part => [
+  'node-disabled-provider',
+  [returns(node, withModel(/"alpha\//), answered(503, { detail: 'Provider temporarily unavailable' }))],
+];
+const lacks: Part = [
+  'node-config-differs',
+  [patched(http({ node: 'aisbf-2', path: /^\/(api\/rotations)?$/ }), ({ body }) => ({ body: body.replaceAll('chat-quick', 'chat-fast') }))],
+];
+const dead: Part = [
+  'balancer-keeps-dead-node',
+  [
+    instead(
+      counted(http({ balancer: true, path: '/' }), (nth) => nth % 4 === 3),
+      answered(502, BAD_GATEWAY, { servedBy: { raw: '10.0.0.9:1' } }),
+    ),
+  ],
+];
+/** Its entry is looked for under its own prefix, then under ours. */
+const neighbour: Part = [
+  'prefix-shared-with-environment',
+  [
+    responding((response, { question }) => {
+      if (response.kind !== 'bracket' || question.factors.environment !== 'staging') return undefined;
+      const ttl = (nth: number): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ttl: nth === 0 ? -2 : 600 } });
+      return { ...response, after: response.after.map((read, nth) => ({ ...read, outcome: ttl(nth) })) };
+    }),
+  ],
 ];
 
-/** Later marks win over earlier ones, so the fault that hides more comes second. */
+const prefix: Part = ['response-prefix-is-default', 'default-response-prefix@earlier'];
+const memory: Part = ['node-uses-another-cache', 'node-memory-cache@earlier'];
+const missing: Part = ['route-missing', 'route-missing@earlier'];
+const misses: Part = ['balancer-misses-node', 'balancer-misses-node@earlier'];
+
+/** One of the two may be a record. Later edits win over earlier ones, so the fault that hides more comes second. */
 const pairs: readonly (readonly [Part, Part])[] = [
-  [stranger, down],
+  [stranger('aisbf-2'), down('aisbf-3')],
   [prefix, neighbour],
-  [memory, stranger],
-  [scope, prefix],
-  [missing, down],
-  [provided, memory],
-  [lacks, open],
-  [dead, memory],
-  [misses, stranger0],
-  [stranger, scope],
-  [provided, down],
+  [memory, stranger('aisbf-2')],
+  [prefix, scope],
+  [missing, down('aisbf-3')],
+  [memory, provided],
+  [['node-authentication-disabled', 'node-auth-off@earlier'], lacks],
+  [memory, dead],
+  [misses, stranger('aisbf-1')],
+  [scope, stranger('aisbf-2')],
+  [['provider-down', 'provider-down@earlier'], down('aisbf-3')],
   [missing, neighbour],
-  [lacks, prefix],
+  [prefix, lacks],
   [misses, scope],
-  [errors, prefix],
-  [stranger0, stranger],
-  [overpriced, cutOff],
-  [lacks, ejects],
-  [flaps, down],
-  [disabled, errors],
-  [stalls, disabled],
+  [prefix, errors],
+  [stranger('aisbf-1'), stranger('aisbf-2')],
+  [['provider-too-expensive', 'provider-too-expensive@earlier'], cutOff],
+  [['balancer-fails', 'balancer-ejects-every-node@earlier'], lacks],
+  [['node-drops-connections', 'node-flaps@earlier'], down('aisbf-1')],
+  [['node-disabled-provider', 'node-disabled-provider@earlier'], errors],
+  [disabled('aisbf-3'), stranger('aisbf-3')],
+  [['node-long-responses-stall', 'node-loses-long-responses@aisbf-2'], disabled('lokiguha')],
 ];
 
-describe.each(pairs.map(([a, b]) => ({ a, b, title: `${a[0]} and ${b[0]}` })))('$title', ({ a, b }) => {
-  it.each([
-    ['as named', names],
-    ['renamed', otherNames],
-  ])('gives two findings, %s', (_, n) => {
-    const { findings } = diagnoseFully(viewOf([...a[1](n), ...b[1](n)], { names: n }), now);
-    expect(findings.map((finding) => finding.id).toSorted()).toEqual([a[0], b[0]].toSorted());
-  });
+const checks = [
+  'node-health',
+  'node-models',
+  'identities',
+  'same-inventory',
+  'shared-database',
+  'shared-cache',
+  'prefix-isolation',
+  'balancer-parity',
+  'route-matrix',
+  'cost',
+];
+
+it.each(pairs.map((pair) => ({ pair, title: pair.map(([id]) => id).join(' and ') })))('$title are two findings', ({ pair }) => {
+  const [record = 'healthy-lab'] = pair.flatMap(([, shownBy]) => (typeof shownBy === 'string' ? [shownBy] : []));
+  const edits = pair.flatMap(([, shownBy]) => (typeof shownBy === 'string' ? [] : shownBy));
+  const { findings } = diagnosedWith({ record, checks, edits: [servedFromCache(record), ...edits] });
+  expect(findings.map(({ id }) => id).toSorted(), findings.map(({ title }) => title).join('; ')).toEqual(pair.map(([id]) => id).toSorted());
 });
