@@ -34,6 +34,9 @@ if (Number.parseInt(process.versions.node, 10) <= 24) {
   setFlagsFromString('--heap-growing-percent=60');
 }
 
+// Node 20 compiles a function for speed after a few hundred calls. The run of a usual cluster is over before that pays.
+if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=500000');
+
 /** Whatever was written before is out, or nobody is there to take it. */
 const written = (stream) => new Promise((resolve) => (stream.writable ? stream.write('', () => resolve()) : resolve()));
 

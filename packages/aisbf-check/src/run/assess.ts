@@ -10,6 +10,7 @@ import type { Rule } from '../diagnose/rule.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
+import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { buildDocument } from '../report/build-document.js';
@@ -45,8 +46,17 @@ function onlyCertain(found: FullDiagnosis, certain: readonly string[] = []): Ful
 
 /** Judges and diagnoses a record. Pure: the same record, checks and day give the same document. */
 export function assess(record: RunRecord, given: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
-  const checks = given.map(todaysCheck);
-  const view = { ...judgeRecord(record, checks, contractOf), checks };
+  return assessWith(record, given.map(todaysCheck), options, new Map());
+}
+
+/** @param known results that need not be worked out again */
+export function assessWith(
+  record: RunRecord,
+  checks: readonly Check[],
+  options: AssessOptions,
+  known: ReadonlyMap<CaseId, TestResult>,
+): Assessment {
+  const view = { ...judgeRecord(record, checks, contractOf, known), checks };
   const found = onlyCertain(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
   const { baseline } = options;
   const diagnosis = baseline === undefined ? found : { ...found, findings: applyBaseline(found.findings, baseline, options.now) };

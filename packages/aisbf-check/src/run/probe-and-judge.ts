@@ -8,11 +8,13 @@ import type { ChooseRepeats } from '../probe/repeat.js';
 /** What probes and judges, loaded when a run begins. */
 
 export { run } from '../probe/run.js';
-export { assess } from './assess.js';
+export { assessWith } from './assess.js';
 export { EarlyFindings } from './early/early-findings.js';
 
 /** Names the test cases of these checks whose repeat would tell most about the cause. */
 export const repeatsAmong =
   (checks: readonly Check[], allow: readonly Allowance[]): ChooseRepeats =>
   (soFar, results, most) =>
-    casesToRepeat(judgeRecord(soFar, checks, contractOf, results), checks, { most, allow });
+    [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown')
+      ? casesToRepeat(judgeRecord(soFar, checks, contractOf, results), checks, { most, allow })
+      : [];

@@ -19,6 +19,7 @@ import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
 import { KeptRecord } from '../record/kept-record.js';
 import type { Assessment } from '../report/assessment.js';
+import { PassedChecks } from './passed-checks.js';
 
 export interface RunChecksOptions {
   /** A loaded cluster, or the path of a cluster file. Left out: `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder. */
@@ -213,12 +214,18 @@ export async function runChecks(options: RunChecksOptions = {}): Promise<RunChec
   const subject = await subjectOf(options);
   // Half of all code, which a plan does without. Not while responses are timed: to load it takes a tenth of a second.
   const loaded = await import('./probe-and-judge.js');
-  const record = await recordRun(subject, options, loaded);
-  const assessment = loaded.assess(record, subject.checks, {
-    now: options.now ?? new Date(),
-    recordPath: record.path,
-    failOn: options.failOn,
-    baseline: options.baseline,
-  });
+  const passed = new PassedChecks(subject.checks);
+  const onJudged = (testCase: TestCase, result: TestResult): void => {
+    passed.add(testCase, result);
+    options.onJudged?.(testCase, result);
+  };
+  const record = await recordRun(subject, { ...options, onJudged }, loaded);
+  const { now = new Date(), failOn, baseline } = options;
+  const assessment = loaded.assessWith(
+    record,
+    subject.checks,
+    { now, recordPath: record.path, failOn, baseline },
+    passed.resultsFor(record),
+  );
   return { ...assessment, recordPath: record.path };
 }

@@ -24,7 +24,7 @@ export function responseOf(request: ProbeRequest, observation: Observation): Ans
   const result = withoutResponse(request, observation.outcome);
   if (result !== undefined) end(result);
   const exchange = exchangeOf(request, observation);
-  if (hasResponse(exchange)) return { ...exchange, view: responseView(exchange.http), observation };
+  if (hasResponse(exchange)) return Object.assign(exchange, { view: responseView(exchange.http), observation });
   return end(unknown('inconclusive', `${request.key} did not get an HTTP response`, [request.key], { because: 'foreign-answer' }));
 }
 

@@ -39,10 +39,10 @@ const wordsOf = (named: Destination | Bearer): string =>
 
 /** A GET that changes nothing. */
 export function getRequest(ctx: CheckContext, options: GetOptions): HttpRequest {
-  const { to, bearer, path, ...others } = options;
+  const { to, bearer, path, nth, fresh, pauseMs } = options;
   const health = path === ctx.contract.endpoints.health.path;
   const known = gets(ctx.cluster);
-  const name = `${wordsOf(to)}\n${wordsOf(bearer)}\n${JSON.stringify(others)}\n${health}\n${path}`;
+  const name = `${wordsOf(to)}\n${wordsOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${health}\n${path}`;
   const request = known.get(name);
   if (request !== undefined) return request;
   const needsCache = Object.values(ctx.contract.endpoints).some((endpoint) => endpoint.needsCache === true && endpoint.path === path);

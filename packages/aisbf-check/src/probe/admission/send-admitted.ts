@@ -42,9 +42,8 @@ export async function sendAdmitted(session: Session, request: HttpRequest, trace
   for (;;) {
     const isLast = rateLimits.slows(request) && !(await rateLimits.turn(request, latestMs));
     const [fromMs, userAgent] = [session.now(), userAgents.of(request)];
-    const tried = await sendOnce(session, request, traceparent, userAgent);
-    const last = { ...tried, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
-    const { outcome } = tried;
+    const { outcome, thrown } = await sendOnce(session, request, traceparent, userAgent);
+    const last = { outcome, thrown, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
     const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);

@@ -152,7 +152,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   #settle(body: Received['body']): void {
-    if (this.#head === undefined) this.#reject(new Error('the response has no status'));
-    else this.#resolve({ ...this.#head, body, arrivalsMs: this.#arrivals.moments });
+    const head = this.#head;
+    if (head === undefined) this.#reject(new Error('the response has no status'));
+    else this.#resolve({ status: head.status, headers: head.headers, headersMs: head.headersMs, body, arrivalsMs: this.#arrivals.moments });
   }
 }

@@ -1,4 +1,5 @@
 import { oncePer } from '../../../model/once.js';
+import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../../core/check.js';
 import { toJson } from '../../core/json.js';
@@ -45,7 +46,7 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
   );
   const byId = oncePer((ctx: CheckContext) => new Map(applicable(ctx).map((subject) => [subject.item.id, subject])));
 
-  const valueOn = shared(({ node, subject }: ItemOnNode) => JSON.stringify([node, subject.item.id]), itemValue);
+  const valueOn = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
   const comparison = shared(
     ({ item }: AgreementItem) => item.id,
     function* (ctx, subject) {
@@ -56,11 +57,13 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
     },
   );
 
-  function* judgeItem(ctx: CheckContext, { node, subject }: ItemOnNode): Judging<TestResult<AgreementKind>> {
+  function* judgeItem({ node = '', part = '' }: TestCase, ctx: CheckContext): Judging<TestResult<AgreementKind>> {
+    const subject = byId(ctx).get(part);
+    if (subject === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = subject;
     const read = yield* attempt(valueOn(ctx, { node, subject }));
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
-    const own: Own = { item: item.id, node, ...read.value };
+    const own: Own = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
     if (own.value === null && item.expect !== 'equal')
       return fail('empty', `${node} has nothing to compare for ${item.id}`, own.evidence, { item: item.id });
     if (item.expect === 'equal') return judgeAgainst(own, toJson(item.value), 'declared');
@@ -94,10 +97,6 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
       requests: probedNodes(ctx.cluster).length * (1 + globalIdentities(ctx.cluster).length) + 1,
       completions: 0,
     }),
-    *judge({ node = '', part = '' }, ctx) {
-      const subject = byId(ctx).get(part);
-      if (subject === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
-      return yield* judgeItem(ctx, { node, subject });
-    },
+    judge: judgeItem,
   });
 }
