@@ -10,6 +10,7 @@ import { keepFault } from '../../packages/lab/src/score/kept-faults.js';
 import { faultCases } from '../../packages/lab/src/score/plan.js';
 import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
 import { READABLE } from './readable.js';
+import { notingSaid } from './said.js';
 
 export interface BedOptions {
   readonly folder: string;
@@ -42,10 +43,7 @@ async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }
   const targeted = findFault(fault.id, lab.spec).fault.on(lab, fault.place);
   const nth = [...new Set(Object.values(READABLE).flat())].indexOf(fault.id);
   if (changes && nth >= 0) await recordGreen(lab, (below) => join(folder, below, fileOf(fault)), nth);
-  await withFaults([targeted], async () =>
-    // With a listener the run looks at itself, as that of a command does.
-    checkLab(lab, { record: await keepFault(folder, fault, targeted.expected), first, onFinding: () => undefined }),
-  );
+  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first }));
 }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;

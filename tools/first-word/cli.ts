@@ -9,6 +9,7 @@ import { recordBed } from './bed.js';
 import { changesText } from './changes-text.js';
 import { firstWordOf } from './first-word.js';
 import { firstWordText } from './first-word-text.js';
+import { saidBeside } from './said.js';
 
 interface Options {
   readonly records?: string;
@@ -52,7 +53,8 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   if (folder === undefined && (run || options.changes)) command.error('Failed to start: no folder is named. Please add --records DIR.');
   const bed = { ...options, sample, faults: command.args, nodeKind: released ? 'real' : 'fake' } as const;
   const failures = folder !== undefined && run ? await recordBed({ ...bed, folder }) : 0;
-  const words = options.changes ? [] : chosen(folder, command.args, root).map(firstWordOf);
+  const live = (name: string) => (folder === undefined ? undefined : saidBeside(join(folder, `${name}.ndjson`)));
+  const words = options.changes ? [] : chosen(folder, command.args, root).map((one) => firstWordOf(one, live(one.name)));
   process.stdout.write(`${folder !== undefined && options.changes ? changesText(folder) : firstWordText(words)}\n`);
   return failures > 0 || words.some(({ takenBack }) => takenBack.length > 0) ? 1 : 0;
 }

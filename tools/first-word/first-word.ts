@@ -1,10 +1,11 @@
-import { allChecks, assessOnItsDay, type Finding, fingerprintOf, type RunRecord } from 'aisbf-check';
+import { allChecks, assessOnItsDay, type Finding, fingerprintOf, type RunRecord, type RunView } from 'aisbf-check';
 import { maxBy } from 'es-toolkit';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { EarlyFindings } from '../../packages/aisbf-check/src/run/early/early-findings.js';
 import { errorsIn } from '../corpus/errors-in.js';
 import type { StoredRecord } from '../corpus/stored.js';
 import { momentsOf } from './moments.js';
+import type { Said } from './said.js';
 
 /** When a recorded run could say its first finding. */
 export interface FirstWord {
@@ -36,20 +37,28 @@ function longestBefore({ observations }: RunRecord, ms: number): string {
 }
 
 /** Replays a record through what tells findings early in a run. */
-export function firstWordOf({ name, text, faults, wanted }: StoredRecord): FirstWord {
+function replayed(view: RunView): Said {
+  const said: Said = [];
+  let atMs = 0;
+  const onFinding = (finding: Finding): void => void said.push({ fingerprint: fingerprintOf(finding), atMs });
+  // On a clock that stands no look is left out for its cost.
+  const reader = new EarlyFindings(allChecks, { now: new Date(view.record.started.at), onFinding }, () => 0);
+  for (const moment of view.record.merged === undefined ? momentsOf(view, allChecks) : []) {
+    atMs = moment.atMs;
+    if (reader.isDue(moment.verdicts, atMs, moment.isIdle)) reader.read(moment);
+  }
+  return said;
+}
+
+/** @param live what the run itself said; left out: the record is replayed */
+export function firstWordOf({ name, text, faults, wanted }: StoredRecord, live?: Said): FirstWord {
   const record = recordIn(text);
   const { view, document } = assessOnItsDay(record, allChecks);
   const endMs = record.ended?.durationMs ?? 0;
-  const told: Finding[] = [];
-  // On a clock that stands no look is left out for its cost.
-  const reader = new EarlyFindings(allChecks, { now: new Date(record.started.at), onFinding: (one) => told.push(one) }, () => 0);
-  let firstMs = endMs;
-  for (const moment of record.merged === undefined ? momentsOf(view, allChecks) : []) {
-    if (reader.isDue(moment.verdicts, moment.atMs)) reader.read(moment);
-    if (told.length > 0) firstMs = Math.min(firstMs, moment.atMs);
-  }
+  const said = live ?? replayed(view);
+  const firstMs = said[0]?.atMs ?? endMs;
   const final = new Set(document.findings.map(fingerprintOf));
-  const early = told.map(fingerprintOf);
+  const early = said.map(({ fingerprint }) => fingerprint);
   return {
     name,
     firstMs,

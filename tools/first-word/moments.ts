@@ -8,26 +8,36 @@ import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-i
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
+import { bearsDelay, LONG_WAIT_MS } from '../../packages/aisbf-check/src/probe/in-flight.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
-/** What a run knew when no probe was under way. Valid until the next one is taken. */
+/** What a run knew in a quiet moment. Valid until the next one is taken. */
 export interface Moment extends Interim {
-  /** When the run went on, so that the time of a look at it is included. */
   readonly atMs: number;
 }
 
 const beginOf = ({ atMs, question }: Observation): number => atMs - ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
+const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
 /** Times are rounded, and a timer may fire a little early. */
 const ROUNDING_MS = 2;
 
-/** When the run went on after so many responses; undefined: other probes were under way. */
-function idleUntil(observations: readonly Observation[], count: number): number | undefined {
-  const [last, next] = [observations[count - 1], observations[count]];
-  if (last === undefined || next === undefined || last.round === 0 || last.round === next.round) return undefined;
-  const atMs = Math.min(...observations.slice(count).map(beginOf));
-  return atMs + ROUNDING_MS >= last.atMs + last.durationMs ? atMs : undefined;
+/** Their parts have observations of their own. */
+const isSingle = ({ question, outcome }: Observation): boolean =>
+  question.kind !== 'bracket' && question.kind !== 'convergence' && outcome.kind !== 'withheld';
+
+/** The first quiet moment after so many responses and before the next one. */
+function quietAfter(observations: readonly Observation[], count: number): Pick<Moment, 'atMs' | 'isIdle'> | undefined {
+  const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
+  if (last === undefined || next === undefined || last.round === 0) return undefined;
+  // When the run went on, so that the time of a look is included.
+  const wentOnMs = Math.min(...later.map(beginOf));
+  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return { atMs: wentOnMs, isIdle: true };
+  const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
+  const atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map((one) => one.atMs + LONG_WAIT_MS));
+  const isQuiet = atMs < endOf(next) && sentBy(atMs).every((one) => bearsDelay(one.question, atMs - one.atMs));
+  return isQuiet ? { atMs, isIdle: false } : undefined;
 }
 
 function cutAt({ repeated: _, ended, ...record }: RunRecord, count: number, atMs: number): RunRecord {
@@ -67,12 +77,12 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
       .filter(({ key }) => !recorded.has(key));
   for (const [index, observation] of record.observations.entries()) {
     arrived.set(observation.question.key, observation);
-    const atMs = idleUntil(record.observations, index + 1);
-    if (atMs === undefined) continue;
+    const quiet = quietAfter(record.observations, index + 1);
+    if (quiet === undefined) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSent(request));
     // Repeats follow. The run does not look at itself during them.
     if (verdicts.size === record.planned?.cells.length) return;
-    yield { atMs, record: cutAt(record, index + 1, atMs), verdicts };
+    yield { ...quiet, record: cutAt(record, index + 1, quiet.atMs), verdicts };
   }
 }

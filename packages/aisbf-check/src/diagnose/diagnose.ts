@@ -125,7 +125,15 @@ export function diagnoseFully(
   const causes = claims.flatMap((claim, at): readonly Cause[] =>
     findings[at] === undefined
       ? []
-      : [{ finding: findings[at], cells: claim.explains, restsOn: claim.restsOn, ...(isAttributed(claim) && { isCorrelation: true }) }],
+      : [
+          {
+            finding: findings[at],
+            cells: claim.explains,
+            restsOn: claim.restsOn,
+            ...(isAttributed(claim) && { isCorrelation: true }),
+            ...(findings[at].id === 'requests-fail' && { isGeneral: true }),
+          },
+        ],
   );
   return {
     findings: [...findings].sort(bySeverity),

@@ -21,6 +21,11 @@ export class Batches {
     return this.#batches.size === 0;
   }
 
+  /** True when every request of them has a result. */
+  get isIdle(): boolean {
+    return [...this.#batches.values()].every((requests) => requests.every(({ key }) => this.session.seen.has(key)));
+  }
+
   /** True when all that was under way at the beginning of the last round has ended. */
   get isNewRound(): boolean {
     return this.#ofRound.every(({ key }) => !this.#keys.has(key) || this.session.seen.has(key));
@@ -61,15 +66,22 @@ export class Batches {
    * Until a batch ends, a request has a result, or something is overdue for a moment.
    *
    * @param restMs milliseconds that pass at least, unless a batch ends
+   * @param isWanted whether somebody wants to go on although nothing has changed
    * @throws what a batch failed with
    */
-  async change(restMs: number): Promise<void> {
+  async change(restMs: number, isWanted: () => boolean): Promise<void> {
     const ended = Promise.race(this.#batches.keys()).then(() => true);
     const result = this.session.seen.next().then(() => true);
     await Promise.race([ended, sleep(restMs, undefined, { ref: false })]);
     while (!(await Promise.race([ended, result, sleep(LOOK_MS, false, { ref: false })]))) {
-      if (this.session.inFlight.overduePlaces().size > 0) break;
+      if (this.session.inFlight.overduePlaces().size > 0 || isWanted()) break;
     }
+    if (this.#failures.length > 0) throw this.#failures[0];
+  }
+
+  /** Until all have ended. @throws what a batch failed with */
+  async end(): Promise<void> {
+    await Promise.all(this.#batches.keys());
     if (this.#failures.length > 0) throw this.#failures[0];
   }
 }

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import { omit, pick } from 'es-toolkit';
 import type { Check, CheckContext } from '../checks/core/check.js';
 import { judgeCase } from '../checks/core/judge-case.js';
@@ -22,7 +21,7 @@ import { wordsOf } from './error-codes.js';
 import type { Interim, InterimReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import { type ChooseRepeats, repeatCases } from './repeat.js';
-import { sendAll } from './send-all.js';
+import { type Onlooker, sendAll } from './send-all.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import { type OnWaiting, watchSilences } from './silences.js';
@@ -46,7 +45,7 @@ export interface RunOptions {
   readonly secretsExtra?: readonly Secret[];
   /** Told of the result of each test case as soon as there is one. */
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
-  /** Looks at the run whenever no probe is under way, and may end it. */
+  /** Looks at the run in its quiet moments, and may end it. */
   readonly interim?: InterimReader | undefined;
   readonly onWaiting?: OnWaiting | undefined;
   /** Asked when all is judged; left out: nothing is repeated. */
@@ -63,8 +62,6 @@ export interface RunOptions {
 export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
-  // Every request that waits for its time listens to it: that is no leak.
-  setMaxListeners(0, signal);
   const channel = new Channel<RunEvent>();
   const working = drive(cluster, checks, options, signal, (event) => channel.push(event)).then(
     () => channel.close(),
@@ -136,7 +133,7 @@ async function drive(
     };
     const { chooseRepeats, interim } = options;
     const before = { started: runStarted, decided: contractDecided, planned };
-    stopped = await sendAll(session, cells, judge, interim && (() => showInterim(session, interim, before, results)));
+    stopped = await sendAll(session, cells, judge, interim && onlookerOf(session, interim, before, results));
     if (stopped === undefined && chooseRepeats !== undefined)
       stopped = await repeatCases(session, cells, ctx, before, (soFar, most) => chooseRepeats(soFar, results, most));
   } finally {
@@ -160,23 +157,30 @@ function endOf(session: Session, begin: Date, observer: ObserverHealth, interrup
   };
 }
 
-/** Lets the reader look at the run so far; its failure does not cost the run its report. @returns why the run is to end */
-function showInterim(
+/** Lets the reader look at the run so far; its failure does not cost the run its report. */
+function onlookerOf(
   session: Session,
   reader: InterimReader,
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
   verdicts: Interim['verdicts'],
-): string | undefined {
-  if (!reader.isDue(verdicts, session.now())) return undefined;
-  try {
-    return session.observer.aside(() => {
-      const ended = endOf(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
-      return reader.read({ record: { ...events, observations: [...session.seen.all()], ended }, verdicts });
-    });
-  } catch (error) {
-    session.problem(`Failed to tell findings early: ${wordsOf(error)}. Please report this with the run record.`);
-    return undefined;
-  }
+): Onlooker {
+  const read = (isIdle: boolean): string | undefined => {
+    const ended = endOf(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
+    return reader.read({ record: { ...events, observations: [...session.seen.all()], ended }, verdicts, isIdle });
+  };
+  return {
+    isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle),
+    look(isIdle) {
+      try {
+        const reason = session.observer.aside(() => read(isIdle));
+        if (reason !== undefined) session.endEarly(reason);
+        return reason;
+      } catch (error) {
+        session.problem(`Failed to tell findings early: ${wordsOf(error)}. Please report this with the run record.`);
+        return undefined;
+      }
+    },
+  };
 }
 
 async function decide(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<Decided> {

@@ -22,32 +22,44 @@ function nextOf(session: Session, open: readonly ProbeRequest[], batches: Batche
   return underWay.length === 0 ? lowestPhase(admitted) : startable(admitted, awaited, session.undecidedPlaces());
 }
 
+/** Looks at a run in its quiet moments; `isIdle`: no probe is under way at all. */
+export interface Onlooker {
+  isDue(isIdle: boolean): boolean;
+  /** @returns why the run ends here; what is under way has been told to end then */
+  look(isIdle: boolean): string | undefined;
+}
+
+const isQuiet = ({ round, signal, inFlight }: Session): boolean => round > 0 && !signal.aborted && inFlight.isQuiet;
+
 /**
  * Sends what the test cases want to know until nobody wants to know anything more. Each goes on as soon as it has a response, and what it wants
  * next is sent at once where {@link startable} lets it.
  *
  * @param judge makes the work that judges one of them
- * @param whenIdle called when more is to be sent and no probe is under way, so its work delays no response; a reason that it returns ends the run
  * @returns why it ended otherwise
  */
 export async function sendAll(
   session: Session,
   planned: readonly PlannedCase[],
   judge: (planned: PlannedCase) => Judging<unknown>,
-  whenIdle?: () => string | undefined,
+  onlooker?: Onlooker,
 ): Promise<string | undefined> {
   const collect = collector(session, planned, judge);
   const batches = new Batches(session);
   const opening = new Opening();
+  const isDue = (): boolean => onlooker !== undefined && isQuiet(session) && onlooker.isDue(batches.isIdle);
   let isHeld = false;
   for (;;) {
     let fromMs = performance.now();
     const open = batches.without(collect(!batches.isEmpty && !isHeld));
     if (open.length === 0 && batches.isEmpty) return undefined;
     session.waits.want(open);
-    if (whenIdle !== undefined && session.round > 0 && open.length > 0 && !session.signal.aborted && batches.underWay().length === 0) {
-      const reason = whenIdle();
-      if (reason !== undefined) return reason;
+    if (isDue() && (open.length > 0 || !batches.isIdle)) {
+      const reason = onlooker?.look(batches.isIdle);
+      if (reason !== undefined) {
+        await batches.end();
+        return reason;
+      }
       // Connections that were closed meanwhile must leave the pool first.
       await nextTurn();
       fromMs = performance.now();
@@ -62,6 +74,6 @@ export async function sendAll(
       session.waits.begin(next);
       batches.begin(next);
     }
-    await batches.change(SHARE_OF_TIME * (performance.now() - fromMs));
+    await batches.change(SHARE_OF_TIME * (performance.now() - fromMs), isDue);
   }
 }

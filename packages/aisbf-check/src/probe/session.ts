@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
@@ -45,6 +46,12 @@ function readWholeIn({ consistency }: Pick<Cluster, 'consistency'>, hasOwnChecks
   return (path) => hasOwnChecks || declared.some((paths) => paths.test(path));
 }
 
+/** A series or a bracket that was ended tells only half of its story, too. */
+const isCutOff = (outcome: Outcome): boolean =>
+  outcome.kind === 'answered'
+    ? outcome.answer.kind === 'bracket' || outcome.answer.kind === 'convergence'
+    : outcome.kind === 'withheld' || outcome.class === 'observer';
+
 /** How a request was sent: at which attempt, under which id, until when. */
 export interface SentProbe {
   readonly attempt: number;
@@ -78,6 +85,9 @@ export class Session {
   /** Known once it was decided; before that no chat is sent. */
   contract: Contract | undefined;
   round = 0;
+  /** Ends what is under way. */
+  readonly signal: AbortSignal;
+  readonly #early = new AbortController();
   readonly #problems = new Set<string>();
   readonly #started = performance.now();
   readonly observer = new ObserverWatch(() => this.now());
@@ -85,12 +95,16 @@ export class Session {
 
   constructor(
     readonly cluster: Cluster,
-    readonly signal: AbortSignal,
+    interruption: AbortSignal,
     readonly emit: (event: RunEvent) => void,
     userAgent: string,
     extraSecrets: readonly Secret[],
     hasOwnChecks = false,
   ) {
+    const signal = AbortSignal.any([interruption, this.#early.signal]);
+    // Every request that waits for its time listens to it: that is no leak.
+    setMaxListeners(0, signal);
+    this.signal = signal;
     const { limits } = cluster;
     this.harm = new HarmLedger(cluster.allow.includes('harm'));
     this.budget = new BudgetLedger(cluster.budget);
@@ -141,6 +155,7 @@ export class Session {
     // Asked again and not let through: what it answered before stands.
     const before = this.seen.get(request.key)?.outcome.kind;
     if (outcome.kind === 'withheld' && before !== undefined && before !== 'withheld') return observation;
+    if (this.#early.signal.aborted && isCutOff(outcome)) return observation;
     this.observer.record(outcome, attempt);
     this.seen.add(observation);
     this.emit({ type: 'observed', observation });
@@ -151,6 +166,11 @@ export class Session {
   undecidedPlaces(): ReadonlySet<string> {
     const unknown = [...this.inFlight.overduePlaces()].filter((place) => !this.reach.wasSilent(place));
     return new Set([...unknown, ...this.inFlight.orderedPlaces()]);
+  }
+
+  /** Ends a run that knows enough. What that cuts off says nothing of the cluster or of this machine, and is not recorded. */
+  endEarly(reason: string): void {
+    this.#early.abort(new Error(reason));
   }
 
   /** Notes that something of ours went wrong; the run goes on. Said once. */

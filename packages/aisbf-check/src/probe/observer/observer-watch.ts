@@ -89,7 +89,7 @@ export class ObserverWatch {
     return this.health();
   }
 
-  /** Does work of our own while no probe is under way. The stand-still is no sign of a busy machine, so it is in no slice. */
+  /** Does work of our own in a quiet moment of the run. The stand-still is no sign of a busy machine, so it is in no slice. */
   aside<T>(work: () => T): T {
     this.#cut();
     try {

@@ -31,28 +31,57 @@ const silentIn = (view: RunView): readonly Suspect[] =>
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isWatch(probe)))
     .map(({ component }) => component);
 
+/** The test cases of a cause that can be relied on. */
+interface Support {
+  readonly all: number;
+  /** With a wrong response. */
+  readonly strong: number;
+  readonly late: number;
+}
+
+function supportOf({ finding, cells }: Cause, { ids, strong, late }: Witnesses, ended: Interim['verdicts']): Support {
+  // A warning is not urgent, and often a side effect of a failure that shows later.
+  const own = cells.filter((id) => ids.has(id) && (finding.severity !== 'warning' || ended.has(id)));
+  return { all: own.length, strong: own.filter((id) => strong.has(id)).length, late: own.filter((id) => late.has(id)).length };
+}
+
+/** A finding of a run that is under way. */
+export interface Candidate {
+  readonly finding: Finding;
+  /** `if-it-lasts`: it is certain if it was found a moment ago too. */
+  readonly certain: 'now' | 'if-it-lasts' | 'no';
+}
+
 /**
- * The findings that the rest of a run has no reason to change. It diagnoses the run as if it ended now, so test cases that wait for the end take part
- * with the responses so far. It knows no finding and no check by name. Pure.
+ * The definite findings so far, and whether the rest of the run has a reason to change them. It diagnoses the run as if it ended now, so test cases
+ * that wait for the end take part with the responses so far. It knows no finding and no check by name. Pure.
  *
  * @param now decides which waivers still hold
  */
-export function certainFindings({ record, verdicts }: Interim, checks: readonly Check[], now: Date): readonly Finding[] {
+export function candidatesIn({ record, verdicts, isIdle }: Interim, checks: readonly Check[], now: Date): readonly Candidate[] {
   const view = judgeRecord(record, checks, contractOf, verdicts);
   const witnesses = witnessesIn(view, verdicts, checks);
   if (witnesses.ids.size === 0) return [];
   const silent = once(() => silentIn(view));
-  const isProven = ({ finding, cells, restsOn = cells }: Cause): boolean => {
-    // In the first burst of a run any failure looks like an outage, so there its effects are not enough.
-    const isOutage = suspects(finding, 'node') && (finding.pattern === 'outages' || finding.pattern === 'stopped');
-    if (isOutage && !restsOn.some((id) => witnesses.ids.has(id))) return false;
+  const failed = new Set(view.cells.flatMap(({ id, verdict }) => (verdict.status === 'fail' ? [id] : [])));
+  const certaintyOf = (cause: Cause): Candidate['certain'] => {
+    const { finding, cells, restsOn = cells, isGeneral } = cause;
+    const { all, strong, late } = supportOf(cause, witnesses, verdicts);
+    const isOfNode = suspects(finding, 'node');
+    // The responses that are still to come may name it; and one failure is no pattern.
+    if ((isGeneral && !isIdle) || (isOfNode && finding.pattern !== undefined && all < 2)) return 'no';
     const isSilent = finding.culprits.every((suspect) => silent().some((one) => isEqual(one, suspect)));
-    // A warning is not urgent, and often a side effect of a failure that shows later.
-    const own = cells.filter((id) => witnesses.ids.has(id) && (finding.severity !== 'warning' || verdicts.has(id)));
-    const [strong, late] = [own.filter((id) => witnesses.strong.has(id)), own.filter((id) => witnesses.late.has(id))];
-    return isSilent ? own.length > 0 : strong.length > late.length;
+    // In the first burst of a run any failure looks like an outage, so there its effects are not enough.
+    const isOutage = isOfNode && (finding.pattern === 'outages' || finding.pattern === 'stopped');
+    const isProven = (!isOutage || restsOn.some((id) => witnesses.ids.has(id))) && (isSilent ? all > 0 : strong > late);
+    // Requests that are still under way may show the same of other nodes.
+    if (isProven && (isIdle || isSilent || !isOfNode) && !awaitsOthers(finding, witnesses, checks)) return 'now';
+    if (finding.severity === 'warning') return 'no';
+    const hasEnded = all > 0 && late === 0 && !finding.checks.some((id) => witnesses.openChecks.has(id));
+    const isRepeated = all >= 2 && cells.filter((id) => failed.has(id)).length >= 2 && (isProven || !isOfNode);
+    return hasEnded || isRepeated ? 'if-it-lasts' : 'no';
   };
   return diagnoseFully(view, now)
-    .causes.filter((cause) => isDefinite(cause) && isProven(cause) && !awaitsOthers(cause.finding, witnesses, checks))
-    .map(({ finding }) => finding);
+    .causes.filter(isDefinite)
+    .map((cause) => ({ finding: cause.finding, certain: certaintyOf(cause) }));
 }

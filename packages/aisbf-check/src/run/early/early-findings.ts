@@ -6,11 +6,15 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Interim, InterimReader } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
-import { certainFindings } from './certain-findings.js';
+import { type Candidate, candidatesIn } from './certain-findings.js';
 
 /** No look begins once all before it took this long and a tenth of the run: the work cannot grow with rounds times test cases. */
 const FREE_MS = 1000;
 const SHARE_OF_RUN = 0.1;
+/** Test cases that wait for the end learn from new responses without ending. */
+const AGAIN_AFTER_MS = 1000;
+/** A finding lasts if looks that are so far apart have it, and all between them. */
+const LASTS_MS = 500;
 
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
@@ -21,7 +25,12 @@ export class EarlyFindings implements InterimReader {
   readonly #told = new Set<string>();
   /** How many test cases had ended at the last look. */
   #judged = 0;
+  #lookedAtMs = 0;
   #spentMs = 0;
+  /** By fingerprint: since when every look has had it. */
+  #sinceMs: ReadonlyMap<string, number> = new Map();
+  /** When a finding of the last look will have lasted. */
+  #lastsAtMs = Number.POSITIVE_INFINITY;
 
   /** @param clock in milliseconds, to time its own work */
   constructor(
@@ -30,15 +39,21 @@ export class EarlyFindings implements InterimReader {
     readonly clock: () => number = () => performance.now(),
   ) {}
 
-  isDue(results: Interim['verdicts'], atMs: number): boolean {
-    if (results.size === this.#judged || this.#spentMs > FREE_MS + SHARE_OF_RUN * atMs) return false;
+  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean): boolean {
+    if (this.#spentMs > FREE_MS + SHARE_OF_RUN * atMs) return false;
+    if (this.#told.size === 0 && atMs >= this.#lastsAtMs) return true;
+    const hasMore = results.size > this.#judged;
     // A failure may also be in a test case that waits for the end. That is rare, so a run without any other looks seldom.
-    return results.size >= 2 * this.#judged || [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
+    if (isIdle && hasMore && results.size >= 2 * this.#judged) return true;
+    // Once something is said, the rest can wait for a moment that disturbs nothing.
+    const isWanted = this.#told.size === 0 ? hasMore || atMs >= this.#lookedAtMs + AGAIN_AFTER_MS : hasMore && isIdle;
+    return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }
 
   read(interim: Interim): string | undefined {
     const { onFinding, first, failOn } = this.options;
     this.#judged = interim.verdicts.size;
+    this.#lookedAtMs = interim.record.ended?.durationMs ?? 0;
     const fromMs = this.clock();
     const findings = this.#certainIn(interim);
     this.#spentMs += this.clock() - fromMs;
@@ -54,7 +69,13 @@ export class EarlyFindings implements InterimReader {
 
   #certainIn(interim: Interim): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const findings = certainFindings(interim, this.checks, now);
+    const candidates = candidatesIn(interim, this.checks, now);
+    const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? this.#lookedAtMs;
+    this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
+    const certainAtMs = ({ finding, certain }: Candidate): number =>
+      ({ now: 0, 'if-it-lasts': sinceOf(finding) + LASTS_MS, no: Number.POSITIVE_INFINITY })[certain];
+    this.#lastsAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > this.#lookedAtMs));
+    const findings = candidates.filter((one) => certainAtMs(one) <= this.#lookedAtMs).map(({ finding }) => finding);
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);
   }
 }

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import type { Lab } from '../../packages/lab/src/lab.js';
+import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
+
+const tokenRows = (lab: Lab) => lab.mysql.root(`SELECT COUNT(*) AS n FROM ${lab.spec.environments.production.schema}.user_api_tokens`);
+
+test('a dead Redis is said while the listings that need it still hang, and they leave no trace', async () => {
+  await using lab = await startLab({ engine: 'native', faults: ['redis-down'] });
+  const before = await tokenRows(lab);
+  const { document, view } = await checkLab(lab, { first: true });
+  expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'cache-unreachable' }] });
+  expect(view.record.ended).toMatchObject({ interrupted: 'at the first finding', observer: { ownFailures: 0 } });
+  const lost = view.record.observations.flatMap(({ question, outcome }) =>
+    question.kind === 'http' && outcome.kind === 'unanswered' ? [outcome.class] : [],
+  );
+  expect(lost).toEqual([]);
+  expect(await tokenRows(lab)).toEqual(before);
+});
