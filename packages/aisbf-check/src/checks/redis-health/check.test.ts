@@ -84,7 +84,7 @@ goesRed(redisHealth, [
     edits: watching({ ...refused(''), writes: { tried: 1, refused: 0, words: [] }, denied: ['SET'] }),
   },
   { fault: 'deleted', ...KEYS, data: { cause: 'deleted', firstAfterMs: 290 }, edits: watching(gone) },
-  { fault: 'emptied', record: 'redis-emptied', ...KEYS, data: { cause: 'emptied', gone: 40 } },
+  { fault: 'emptied', record: 'redis-emptied', ...KEYS, data: { cause: 'emptied', gone: 36 } },
   { fault: 'evicted', record: 'redis-evicts', ...KEYS, data: { cause: 'evicted' } },
   {
     fault: 'restarted',

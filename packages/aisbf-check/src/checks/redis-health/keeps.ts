@@ -7,7 +7,7 @@ import { redisRequest } from '../probes/redis.js';
 import { ABSENT } from '../scenarios/cached-chat.js';
 import { type Entry, entriesIn } from './entries.js';
 import type { KeyLoss, RedisHealthKind } from './kind.js';
-import { watched } from './watch.js';
+import { firstLook, watched } from './watch.js';
 
 /** Entries of chats that are looked for a second time. */
 export const MAX_ENTRIES = 6;
@@ -35,20 +35,25 @@ function* goneOf(entries: readonly Entry[]): Judging<{ readonly gone: readonly n
   return { gone, evidence: reads.map(({ key }) => key) };
 }
 
+function vanished(watch: StoreWatch, entriesAfterMs: readonly number[], evidence: readonly string[]): TestResult<RedisHealthKind> {
+  const gone = watch.canaries.gone + entriesAfterMs.length;
+  const firstAfterMs = Math.round(Math.min(...watch.canaries.goneAfterMs, ...entriesAfterMs));
+  const reason = `${gone} keys were gone from Redis before they expired, the first after ${firstAfterMs} ms`;
+  return fail('keys-vanish', reason, evidence, { cause: causeOf(watch), gone, firstAfterMs, forMs: watch.forMs });
+}
+
 /** Whether keys stay in the shared Redis until they expire: canary keys, and entries that chats left there. */
 export function* judgeKeeping(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
+  const { look, first } = yield* firstLook(ctx);
+  // Lost keys and their cause need no more watching.
+  if (first.canaries.gone > 0 && causeOf(first) !== 'deleted') return vanished(first, [], [look.key]);
   const { watch, responses, evidence } = yield* watched(ctx, undefined);
-  const { written, gone: canaries, goneAfterMs } = watch.canaries;
+  const { written, gone } = watch.canaries;
   const entries = entriesIn(responses).slice(0, MAX_ENTRIES);
   const later = yield* goneOf(entries);
-  const gone = canaries + later.gone.length;
   const all = [...evidence, ...later.evidence];
   const { forMs } = watch;
-  if (gone > 0) {
-    const firstAfterMs = Math.round(Math.min(...goneAfterMs, ...later.gone));
-    const reason = `${gone} keys were gone from Redis before they expired, the first after ${firstAfterMs} ms`;
-    return fail('keys-vanish', reason, all, { cause: causeOf(watch), gone, firstAfterMs, forMs });
-  }
+  if (gone + later.gone.length > 0) return vanished(watch, later.gone, all);
   if (written + entries.length > 0) return pass(`${written + entries.length} keys stayed in Redis for ${forMs} ms`, all, { forMs });
   if (watch.denied.includes('SET'))
     return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', all, { denied: watch.denied });

@@ -100,14 +100,19 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<Watched, 'watch' 
   return observation.outcome.kind === 'answered' ? { watch: watchIn(observation), evidence: [look.key] } : undefined;
 }
 
-/** Watches Redis beside everything that the run sends, and once more where it seemed late. Ends the test case where it gives no reply. */
+/** Watches Redis beside everything that the run sends. Ends the test case where it gives no reply. */
+export function* firstLook(ctx: CheckContext): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch }> {
+  const began = yield* beginWatch(ctx);
+  yield* afterAll();
+  const look = redisRequest({ name: 'watched', afterMs: MIN_MS });
+  return { began, look, first: watchIn(yield* observe(look)) };
+}
+
+/** The same until the run ends, and once more where it seemed late. */
 export const watched = shared(
   () => '',
   function* (ctx, _: undefined): Judging<Watched> {
-    const began = yield* beginWatch(ctx);
-    yield* afterAll();
-    const look = redisRequest({ name: 'watched', afterMs: MIN_MS });
-    const first = watchIn(yield* observe(look));
+    const { began, look, first } = yield* firstLook(ctx);
     const late = lateReplies(first, began.atMs);
     if (late.length < WORTH_A_SECOND_LOOK && !isUnsettled(ctx, first, late))
       return { watch: first, late, again: undefined, responses: yield* afterAll(), evidence: [look.key] };
