@@ -30,7 +30,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   worstCase({ part }, ctx) {
     if (part !== 'writable') return { requests: isPart(part) ? PARTS[part] : 0, completions: 0 };
     const completions = mostUsageChats(ctx);
-    return { requests: PARTS[part] + tableRequests(ctx) + 3 * completions, completions };
+    return { requests: PARTS[part] + tableRequests(ctx) + 3 * completions + Math.min(1, completions), completions };
   },
   judge({ part }, ctx) {
     if (part === 'connections') return judgeConnections();

@@ -35,9 +35,13 @@ export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', wit
   return { chat, bracket };
 }
 
+/** The count before the chat; undefined where there is none. */
+export const rowsBefore = (outcome: Outcome): number | undefined =>
+  outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? countOf(outcome.answer.before[0]) : undefined;
+
 /** By how many rows the count rose around the chat; undefined where they could not be counted. */
 export function risenBy(outcome: Outcome): number | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const [before, after] = [countOf(outcome.answer.before[0]), countOf(outcome.answer.after[0]?.outcome)];
+  const [before, after] = [rowsBefore(outcome), countOf(outcome.answer.after[0]?.outcome)];
   return before === undefined || after === undefined ? undefined : after - before;
 }

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { instead } from '../../../testing/stored/edits.js';
+import { stored } from '../../../testing/stored/records.js';
+import { rerun } from '../../../testing/stored/rerun.js';
+import { countOf } from '../scenarios/canary-row.js';
+import { rowsBefore } from '../scenarios/usage-probe.js';
+
+const record = stored('node-writes-fail');
+const counted = record.observations.filter(({ question }) => question.key.includes('around a chat') && question.isOptional);
+
+/** The result where the count that follows the counted chats finds so many rows more than were there before them. */
+function resultWith(added: number) {
+  const n = Math.min(...counted.flatMap(({ outcome }) => rowsBefore(outcome) ?? [])) + added;
+  const last = instead((request) => request.kind === 'sql' && request.pauseMs === 5000, {
+    kind: 'answered',
+    answer: { kind: 'sql', rows: [{ n }] },
+  });
+  const { results, sent, seen } = rerun({ record, edits: [last] });
+  expect(sent.filter(({ key }) => countOf(seen.get(key)?.outcome) === n).length).toBeGreaterThan(0);
+  return results.get('database-state/-/-/-/-/writable');
+}
+
+test('rows that stay away are lost', () => {
+  expect(resultWith(counted.length - 3)).toMatchObject({ status: 'fail', code: 'usage-lost', data: { faultyNode: 'aisbf-2' } });
+});
+
+test('rows that only come late accuse no node', () => {
+  expect(resultWith(counted.length)).toMatchObject({ status: 'pass' });
+});
