@@ -33,7 +33,9 @@ function resultsToKeep(whole: Assessment, filtered: RunView, filter: WordFilter)
   return whole.view.cells.flatMap(({ id, cell, verdict }, at) => {
     const now = filtered.cells[at]?.verdict;
     if (known.has(cell.check) && now?.status === verdict.status && now.code === verdict.code) return [];
-    return [{ type: 'judged', cell: id, verdict: mapTexts(verdict, filter.text) }];
+    // The code of a check of one's own is its author's word, like the rest.
+    const ours = { status: verdict.status, ...(known.has(cell.check) && { code: verdict.code }) };
+    return [{ type: 'judged', cell: id, verdict: Object.assign({}, mapTexts(verdict, filter.text), ours) }];
   });
 }
 
