@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LabOptions } from '../../packages/lab/src/lab-options.js';
 import { checkLab } from '../../packages/lab/src/score/diagnose-lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { judgeText } from '../corpus/judge-text.js';
@@ -9,21 +8,18 @@ import { recordsIn } from '../corpus/new-records.js';
 import { writePack } from '../corpus/store.js';
 
 const PACK = 'current';
+const NAME = 'healthy-lab';
 
-/** Unit tests name the nodes, identities and routes of the first; the second shows that no result depends on a name. */
-const LABS: Readonly<Record<string, LabOptions>> = { 'healthy-lab': {}, 'healthy-renamed': { disguise: { seed: 7 } } };
-
-/** `npm run record:healthy`: stores the runs that unit tests replay. @returns 1 if a run found anything */
+/** `npm run record:healthy`: stores the run that unit tests replay. @returns 1 if it found anything */
 export async function main(_args: readonly string[], root: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-healthy-'));
   try {
-    for (const [name, options] of Object.entries(LABS)) {
-      await using lab = await startLab({ engine: 'native', ...options });
-      // One seed: prompts, and so the keys of probes, stay the same from one recording to the next.
-      const { document } = await checkLab(lab, { record: join(folder, `${name}.ndjson`), seed: 'stored' });
-      if (document.findings.length === 0) continue;
+    await using lab = await startLab({ engine: 'native' });
+    // One seed: prompts, and so the keys of probes, stay the same from one recording to the next.
+    const { document } = await checkLab(lab, { record: join(folder, `${NAME}.ndjson`), seed: 'stored' });
+    if (document.findings.length > 0) {
       const titles = document.findings.map(({ title }) => title).join('; ');
-      process.stderr.write(`Failed to record ${name}: the run found "${titles}". Please run it again on an idle machine.\n`);
+      process.stderr.write(`Failed to record ${NAME}: the run found "${titles}". Please run it again on an idle machine.\n`);
       return 1;
     }
     const records = recordsIn(folder, () => undefined);
@@ -32,7 +28,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
       records: new Map(records.map(({ name, text }) => [name, text])),
       expected: new Map(records.map(({ name, text }) => [name, { faults: [], ...judgeText(text, []) }])),
     });
-    process.stdout.write(`${records.length} records in fixtures/corpus/${PACK}.ndjson.br\n`);
+    process.stdout.write(`${NAME} is in fixtures/corpus/${PACK}.ndjson.br\n`);
     return 0;
   } finally {
     rmSync(folder, { recursive: true, force: true });

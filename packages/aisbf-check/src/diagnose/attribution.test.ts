@@ -37,7 +37,12 @@ describe('what no rule knows', () => {
   });
 
   it('is ambiguous where two failures could be chance', () => {
-    const [finding] = find(failing({ ...chats, node: 'aisbf-3', route: 'support-private' }, odd));
+    // Whether the balancer gave that node such a chat too differs from one recording to the next.
+    const direct = { ...view, cells: view.cells.filter(({ cell }) => cell.route !== 'support-private' || cell.entry === 'direct') };
+    const [finding] = diagnoseFully(
+      withResults(direct, [failing({ ...chats, node: 'aisbf-3', route: 'support-private' }, odd)]),
+      now,
+    ).findings;
     expect(finding).toMatchObject({ id: 'failures-correlate-with-pair', attribution: 'ambiguous' });
     expect(finding?.culprits.map((suspect) => suspect.level)).toEqual(['aisbf-3', 'support-private']);
   });

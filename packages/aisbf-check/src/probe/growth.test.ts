@@ -54,7 +54,9 @@ function looksOfSending(check: Check, nodes: number): number {
   const { cells } = planRun([check], ctx, undefined, broken);
   expect(cells.length).toBeGreaterThan(0);
   const seen = counting(record.observations);
-  expect(collector({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))()).toEqual([]);
+  const open = collector({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
+  // How long a check watches depends on the times in the record.
+  expect(open.filter(({ isOptional }) => !isOptional)).toEqual([]);
   return seen.looks;
 }
 

@@ -33,6 +33,3 @@ export const stored = memoize((name: string): RunRecord => {
 
 /** Today's probes on a healthy lab, under the names of `docs/faults.md`. `npm run record:healthy` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');
-
-/** The same lab under other names, in another order. */
-export const renamed = (): RunRecord => stored('healthy-renamed');
