@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
+import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { install, packInto, VITEST } from '../support/tarballs.js';
@@ -100,8 +101,7 @@ test('the spec at the top of README gives the tests shown there', { timeout: 5 *
   );
   await writeFile(join(project, 'readme.test.ts'), code);
   const { fault, place } = findFault('node-on-sqlite:aisbf-3', lab.spec);
-  await fault.on(lab, place).inject();
-  const { tests } = await suite('readme.yaml', 'readme.test.ts');
+  const { tests } = await withFaults([fault.on(lab, place)], () => suite('readme.yaml', 'readme.test.ts'));
   const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
   expect(tests.map(({ status, fullName }) => `${marks[status]} ${fullName}`)).toEqual(shown.split('\n'));
 });
