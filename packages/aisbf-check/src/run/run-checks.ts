@@ -9,6 +9,7 @@ import { withProxy } from '../cluster-file/with-proxy.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import { todaysCheck } from '../compat/todays-check.js';
 import type { Baseline } from '../diagnose/baseline.js';
+import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import type { TestCase } from '../model/test-case.js';
@@ -19,7 +20,7 @@ import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
 import { KeptRecord } from '../record/kept-record.js';
 import type { Assessment } from '../report/assessment.js';
-import { PassedChecks } from './passed-checks.js';
+import { greenResults } from './green-results.js';
 
 export interface RunChecksOptions {
   /** A loaded cluster, or the path of a cluster file. Left out: `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder. */
@@ -214,18 +215,14 @@ export async function runChecks(options: RunChecksOptions = {}): Promise<RunChec
   const subject = await subjectOf(options);
   // Half of all code, which a plan does without. Not while responses are timed: to load it takes a tenth of a second.
   const loaded = await import('./probe-and-judge.js');
-  const passed = new PassedChecks(subject.checks);
+  const results = new Map<CaseId, TestResult>();
   const onJudged = (testCase: TestCase, result: TestResult): void => {
-    passed.add(testCase, result);
+    results.set(caseId(testCase), result);
     options.onJudged?.(testCase, result);
   };
   const record = await recordRun(subject, { ...options, onJudged }, loaded);
   const { now = new Date(), failOn, baseline } = options;
-  const assessment = loaded.assessWith(
-    record,
-    subject.checks,
-    { now, recordPath: record.path, failOn, baseline },
-    passed.resultsFor(record),
-  );
+  const known = greenResults(record, subject.checks, results);
+  const assessment = loaded.assessWith(record, subject.checks, { now, recordPath: record.path, failOn, baseline }, known);
   return { ...assessment, recordPath: record.path };
 }
