@@ -22,10 +22,21 @@ test.each([
   'node-cut-from-mysql@aisbf-3',
   'balancer-gives-up-early@containers',
   'q12-redis-slots-unowned',
+  'node-of-staging@aisbf-2',
+  'all-nodes-fell-back@released',
+  'provider-fails-every-sixth',
+  'q36-rolling-update',
+  's16-firewall-refuses-declared-prompt',
 ])('%s looks like another cause at first, which is not said', (name) => expect(named(name).takenBack).toEqual([]));
 
 test.each(['redis-hangs', 'node-hangs@aisbf-2'])('%s is said early: it responded to nothing', (name) => {
   expect(named(name)).toMatchObject({ early: [expect.stringContaining('unreachable')], takenBack: [] });
+});
+
+test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is said in the first half of its run: it lasts', (name) => {
+  const { firstMs, endMs, takenBack } = named(name);
+  expect(firstMs).toBeLessThan(endMs / 2);
+  expect(takenBack).toEqual([]);
 });
 
 const SEED = 35;

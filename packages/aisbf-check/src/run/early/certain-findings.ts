@@ -68,20 +68,23 @@ export function candidatesIn({ record, verdicts, isIdle }: Interim, checks: read
     const { finding, cells, restsOn = cells, isGeneral } = cause;
     const { all, strong, late } = supportOf(cause, witnesses, verdicts);
     const isOfNode = suspects(finding, 'node');
-    // The responses that are still to come may name it; and one failure is no pattern.
+    // The responses that are still to come may name it better; and one failure is no pattern.
     if ((isGeneral && !isIdle) || (isOfNode && finding.pattern !== undefined && all < 2)) return 'no';
     const isSilent = finding.culprits.every((suspect) => silent().some((one) => isEqual(one, suspect)));
     // In the first burst of a run any failure looks like an outage, so there its effects are not enough.
     const isOutage = isOfNode && (finding.pattern === 'outages' || finding.pattern === 'stopped');
     const isProven = (!isOutage || restsOn.some((id) => witnesses.ids.has(id))) && (isSilent ? all > 0 : strong > late);
-    // Requests that are still under way may show the same of other nodes.
-    if (isProven && (isIdle || isSilent || !isOfNode) && !awaitsOthers(finding, witnesses, checks)) return 'now';
+    // Requests that are still under way may show the same elsewhere, or the contrary.
+    if (isProven && (isIdle || isSilent) && !awaitsOthers(finding, witnesses, checks)) return 'now';
     if (finding.severity === 'warning') return 'no';
     const hasEnded = all > 0 && late === 0 && !finding.checks.some((id) => witnesses.openChecks.has(id));
     const isRepeated = all >= 2 && cells.filter((id) => failed.has(id)).length >= 2 && (isProven || !isOfNode);
     return hasEnded || isRepeated ? 'if-it-lasts' : 'no';
   };
-  return diagnoseFully(view, now)
+  const found = diagnoseFully(view, now)
     .causes.filter(isDefinite)
-    .map((cause) => ({ finding: cause.finding, certain: certaintyOf(cause) }));
+    .map((cause) => ({ finding: cause.finding, certain: certaintyOf(cause), isSingle: cause.cells.length === 1 }));
+  // A failure that is not understood yet may turn out to explain a single one beside it.
+  const isUnsettled = found.some(({ finding, certain, isSingle }) => certain === 'no' && !isSingle && finding.severity !== 'warning');
+  return found.map(({ finding, certain, isSingle }) => ({ finding, certain: isSingle && isUnsettled ? 'no' : certain }));
 }
