@@ -25,7 +25,7 @@ function byLayer(pages: readonly Page[], width: number): readonly string[] {
   });
 }
 
-/** Faults that are named below a symptom; its own page has them all. */
+/** Faults that are named below a symptom; `explain faults` has them all. */
 const FEW = 6;
 
 /** Every page by symptom and layer: findings and faults below their symptom, then the checks by their own layer. */
@@ -33,7 +33,7 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
   const group = (symptom: string): readonly string[] => {
     const here = pages.filter((page) => page.symptom === symptom);
     const faults = here.filter(({ kind }) => kind === 'fault').map(({ id }) => id);
-    const more = symptom === NO_SYMPTOM ? 0 : Math.max(0, faults.length - FEW);
+    const more = Math.max(0, faults.length - FEW);
     const named = more === 0 ? faults : [...faults.slice(0, FEW), `and ${more} more`];
     const findings = here.filter(({ kind }) => kind === 'finding');
     return [...byLayer(findings, width), ...(faults.length === 0 ? [] : [row('reproduce', named, width)])];
