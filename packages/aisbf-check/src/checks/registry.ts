@@ -5,6 +5,7 @@ import { configConvergence } from './config-convergence/check.js';
 import { consistency } from './consistency/check.js';
 import type { Check } from './core/check.js';
 import { cost } from './cost/check.js';
+import { crossOrigin } from './cross-origin/check.js';
 import { dashboardSession } from './dashboard-session/check.js';
 import { databaseState } from './database-state/check.js';
 import { duplicateChats } from './duplicate-chats/check.js';
@@ -56,6 +57,7 @@ const builtIn = [
   balancerParity,
   privateResponses,
   requestSize,
+  crossOrigin,
   routeMatrix,
   duplicateChats,
   latency,
