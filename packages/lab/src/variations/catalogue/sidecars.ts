@@ -80,7 +80,7 @@ export const sidecars: VariationGroup = {
       id: 'sidecar-api-only',
       title: 'a sidecar of each node exposes `/api/` and `/health` only',
       says: 'node-proxy-returns-errors',
-      masks: ['node-own-session-secret', 'node-keeps-user-config'],
+      masks: ['node-own-session-secret', 'node-keeps-user-config', 'balancer-adds-cors-header'],
       apply: (site) => startSidecars(site, nginx({ server: 'location ~ ^/(?!api/|health$) { return 404; }' })),
       proof: nodesRespond({ path: '/', status: 404 }),
     },

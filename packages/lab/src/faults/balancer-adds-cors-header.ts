@@ -1,0 +1,34 @@
+import { pipeline } from 'node:stream/promises';
+import { type Hop, wholeOf } from '../net/hop.js';
+import { send } from '../send.js';
+import { defineFault } from './define-fault.js';
+import { expectedWarning, suspect } from './expect.js';
+
+const HEADER = 'access-control-allow-origin';
+
+/** As nginx's `add_header` does it: beside the node's own. */
+const addingHop: Hop = (request, response, sendOn) => {
+  if (request.headers.origin === undefined) return false;
+  wholeOf(request)
+    .then(sendOn)
+    .then((reply) => pipeline(reply, response.writeHead(reply.statusCode ?? 502, [...reply.rawHeaders, HEADER, '*'])))
+    .catch((error: Error) => response.destroy(error));
+  return true;
+};
+
+/** Somebody has allowed other sites in the balancer, which the nodes do already. */
+export const balancerAddsCorsHeader = defineFault({
+  id: 'balancer-adds-cors-header',
+  title: 'the balancer adds a second Access-Control-Allow-Origin',
+  like: 'balancer-keeps-responses',
+  released: true,
+  engine: 'native',
+  at: 'none',
+  started: async ({ lab }) => lab.balancer.interpose(addingHop),
+  undo: async ({ lab }) => lab.balancer.interpose(undefined),
+  async prove({ lab }) {
+    const { headers } = await send(`${lab.balancer.url}/`, { headers: { origin: 'https://lab.example' } });
+    return { inForce: Array.isArray(headers[HEADER]), seen: `a browser is told: ${headers[HEADER]}` };
+  },
+  expect: () => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer),
+});
