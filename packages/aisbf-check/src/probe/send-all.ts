@@ -50,7 +50,7 @@ export async function sendAll(
   const isDue = (): boolean => onlooker !== undefined && isQuiet(session) && onlooker.isDue(batches.isIdle);
   let isHeld = false;
   for (;;) {
-    let fromMs = performance.now();
+    const fromMs = performance.now();
     const open = batches.without(collect(!batches.isEmpty && !isHeld));
     if (open.length === 0 && batches.isEmpty) return undefined;
     session.waits.want(open);
@@ -62,7 +62,9 @@ export async function sendAll(
       }
       // Connections that were closed meanwhile must leave the pool first.
       await nextTurn();
-      fromMs = performance.now();
+      // Responses may have come meanwhile, and the last batch may have ended.
+      isHeld = true;
+      continue;
     }
     const next = open.length === 0 ? open : nextOf(session, open, batches, opening);
     isHeld = next.length < open.length;

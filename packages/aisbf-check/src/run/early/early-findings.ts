@@ -54,6 +54,7 @@ export class EarlyFindings implements InterimReader {
     const { onFinding, first, failOn } = this.options;
     this.#judged = interim.verdicts.size;
     this.#lookedAtMs = interim.record.ended?.durationMs ?? 0;
+    this.#lastsAtMs = Number.POSITIVE_INFINITY;
     const fromMs = this.clock();
     const findings = this.#certainIn(interim);
     this.#spentMs += this.clock() - fromMs;
