@@ -55,9 +55,7 @@ export class EarlyFindings implements InterimReader {
     this.#judged = interim.verdicts.size;
     this.#lookedAtMs = interim.record.ended?.durationMs ?? 0;
     this.#lastsAtMs = Number.POSITIVE_INFINITY;
-    const fromMs = this.clock();
     const findings = this.#certainIn(interim);
-    this.#spentMs += this.clock() - fromMs;
     for (const finding of findings) {
       if (finding.waived !== null || this.#told.has(fingerprintOf(finding))) continue;
       this.#told.add(fingerprintOf(finding));
@@ -70,8 +68,12 @@ export class EarlyFindings implements InterimReader {
 
   #certainIn(interim: Interim): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
+    const fromMs = this.clock();
     const candidates = candidatesIn(interim, this.checks, now);
-    const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? this.#lookedAtMs;
+    const tookMs = this.clock() - fromMs;
+    this.#spentMs += tookMs;
+    // The run stands still during a look, so that time proves nothing.
+    const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? this.#lookedAtMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
     const certainAtMs = ({ finding, certain }: Candidate): number =>
       ({ now: 0, 'if-it-lasts': sinceOf(finding) + LASTS_MS, no: Number.POSITIVE_INFINITY })[certain];
