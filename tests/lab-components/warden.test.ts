@@ -8,8 +8,7 @@ import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startChild } from '../../packages/lab/src/process/child.js';
 import { identify, isAlive, pidNamespace } from '../../packages/lab/src/process/process-identity.js';
-import { sweep } from '../../packages/lab/src/process/sweep.js';
-import { startWarden } from '../../packages/lab/src/process/warden.js';
+import { startWarden, sweep } from '../../packages/lab/src/process/warden.js';
 import { ownLab, processesOf } from './support/own-lab.js';
 
 const onLinux = process.platform === 'linux';

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import type { Check } from '../checks/core/check.js';
 import { addressesOf, isSameCluster } from '../cluster-file/addresses.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase } from '../diagnose/rule.js';
+import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { RunRecord } from '../record/events.js';
 import { terminalText } from '../report/terminal-text.js';
@@ -13,11 +15,30 @@ import { UsageError } from './exit-codes.js';
 import { onInterrupt } from './interrupt.js';
 import type { Io } from './io.js';
 import { readNamedRecord } from './named-record.js';
-import { onlyCases } from './replay/only-cases.js';
-import { replayText } from './replay/replay-text.js';
-import { replayedCase } from './replay/replayed-case.js';
+import { type ReplayedCase, replayedCase } from './replay/replayed-case.js';
 import { recordPath } from './run-options.js';
 import { shortPath } from './short-path.js';
+
+const WORDS: Readonly<Record<ReplayedCase['outcome'], string>> = {
+  fixed: 'FIXED',
+  'still-fails': 'STILL FAILS',
+  different: 'DIFFERENT',
+  'cannot-replay': 'CANNOT REPLAY',
+};
+const WIDTH = Math.max(...Object.values(WORDS).map((word) => word.length)) + 2;
+
+/** One line for each test case, then how many are fixed. Ends with a newline. */
+export function replayText(cases: readonly ReplayedCase[]): string {
+  const lines = cases.map(({ id, outcome, why }) => `${WORDS[outcome].padEnd(WIDTH)}${id}${why === '' ? '' : `  ${why}`}`);
+  const fixed = cases.filter(({ outcome }) => outcome === 'fixed').length;
+  return `${[...lines, '', `${fixed} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
+}
+
+/** The same checks with no test cases but these; those that have none of them are left out. */
+const onlyCases = (checks: readonly Check[], wanted: ReadonlySet<CaseId>): readonly Check[] =>
+  checks
+    .filter(({ id }) => [...wanted].some((one) => one.startsWith(`${id}/`)))
+    .map((check) => ({ ...check, cells: (ctx) => check.cells(ctx).filter((testCase) => wanted.has(caseId(testCase))) }));
 
 /** Options of `replay`. */
 export interface ReplayOptions {

@@ -1,18 +1,31 @@
 import { dirname } from 'node:path';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { addressOf } from './addresses.js';
 import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
 import { crossCheck } from './cross-checks.js';
+import { didYouMean } from './did-you-mean.js';
 import { likelyMistakes, unusableParameters } from './likely-mistakes.js';
 import { ClusterFileError, type Problem } from './problem.js';
 import { problemsIn } from './problems-in.js';
 import { readConfigurationText, readTokenText, whyUnreadable } from './read-text.js';
-import { unknownRequired } from './required-checks.js';
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
 import { readYaml } from './yaml-source.js';
 import { type Finding, findingsOf } from './zod-problems.js';
+
+const outline = z.looseObject({ require: z.array(z.unknown()).catch([]) });
+
+/** Ids below `require` that no check has. Without the ids of the checks nothing is said. */
+function unknownRequired(value: unknown, checks: readonly string[] | undefined): readonly Finding[] {
+  const parsed = outline.safeParse(value);
+  if (checks === undefined || !parsed.success) return [];
+  return parsed.data.require.flatMap((id, index): readonly Finding[] =>
+    typeof id !== 'string' || id === '' || checks.includes(id)
+      ? []
+      : [{ path: ['require', index], at: 'value', message: `no check has the id ${id}${didYouMean(id, checks)}` }],
+  );
+}
 
 /** Nodes that are one by their addresses: an agreement of a node with itself would be taken for one of two. */
 function sameAddresses(nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[]): readonly Finding[] {

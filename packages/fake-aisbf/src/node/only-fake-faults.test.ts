@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ChatResult } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
-import { keepingTokens } from './kept-tokens.js';
 import { MixedResponses } from './mixed-responses.js';
+import { keepingTokens } from './start-node.js';
 
 const response = (word: string): ChatResult => ({ kind: 'dict', body: { word } });
 const failed: ChatResult = { kind: 'failed', status: 500, body: {} };

@@ -1,12 +1,25 @@
 import { openCacheManager } from './cache-manager.js';
 import { readNodeConfig } from './config.js';
-import { keepingTokens } from './kept-tokens.js';
+import type { NodeDatabase, TokenOwner } from './database.js';
 import { type FakeNode, makeNode } from './node.js';
 import { openDatabase } from './open-database.js';
 import type { FakeNodeOptions } from './options.js';
 import type { SwitchId } from './quirks.js';
 import { openResponseCache } from './response-cache.js';
 import { upstreamClient } from './upstream-client.js';
+
+/** The database of a node that looks up each token once: whoever was let in stays so, whatever becomes of the row. */
+export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(database: D): D {
+  const kept = new Map<string, TokenOwner>();
+  return {
+    ...database,
+    async tokenOwner(token) {
+      const owner = kept.get(token) ?? (await database.tokenOwner(token));
+      if (owner !== undefined) kept.set(token, owner);
+      return owner;
+    },
+  };
+}
 
 export interface StartOptions {
   readonly options: FakeNodeOptions;

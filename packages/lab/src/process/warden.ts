@@ -2,10 +2,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { endLab } from './end-lab.js';
-import { makeLabFolder, noteAdopted } from './lab-folder.js';
+import { abandonedFolders, makeLabFolder, noteAdopted } from './lab-folder.js';
 import { labScript } from './package-files.js';
 import { identify } from './process-identity.js';
-import { sweep } from './sweep.js';
+
+/** Removes what dead runners left behind (their warden was killed too); living neighbours are left alone. */
+export async function sweep(): Promise<void> {
+  await Promise.all(abandonedFolders().map(endLab));
+}
 
 /** Ends everything a lab started and removes its folder, also when its owner is killed. */
 export interface Warden {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { finding } from '../../testing/finding.js';
-import { falseAlarmsIn } from './judge-healthy.js';
+import { falseAlarmsIn } from './score-healthy.js';
 
 const asksForUser = finding({ title: 'no user is declared', culprits: [{ factor: 'setting', level: 'identities' }] });
 

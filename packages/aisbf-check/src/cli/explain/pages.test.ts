@@ -5,8 +5,8 @@ import { allFaults } from '../../../../lab/src/faults/registry.js';
 import { labSpec } from '../../../../lab/src/spec/lab-spec.js';
 import { checkPages } from '../../model/package-info.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
-import { movedNotice } from './moved-pages.js';
 import { allPages, joined, pagesWith } from './pages.js';
+import { movedNotice } from './run.js';
 
 const docs = new URL('../../../../../docs/', import.meta.url);
 const idsIn = (folder: string) =>

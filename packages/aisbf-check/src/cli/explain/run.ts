@@ -4,9 +4,23 @@ import { UsageError } from '../exit-codes.js';
 import { type Io, reportStyle } from '../io.js';
 import { forTerminal } from './for-terminal.js';
 import { hitLines, listPages } from './list-pages.js';
-import { movedNotice } from './moved-pages.js';
 import type { Page } from './page.js';
 import { allPages, joined, pagesWith } from './pages.js';
+
+/** Ids that earlier versions printed a page for, and where that page is below `docs/internals`. */
+const MOVED: ReadonlyMap<string, string> = new Map([
+  ['architecture', 'architecture'],
+  ['bad-targets', 'bad-targets'],
+  ['diagnosis-bench', 'diagnosis-bench'],
+  ['full-results', 'figures'],
+  ['performance', 'performance'],
+]);
+
+/** One line that says where a page for contributors is; undefined for any other id. */
+export function movedNotice(id: string): string | undefined {
+  const page = MOVED.get(id);
+  return page === undefined ? undefined : `This page is now docs/internals/${page}.md in the source repository.`;
+}
 
 /** How many pages are named where no single one is meant. */
 const NEAREST = 6;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { JudgedCase } from '../../diagnose/rule.js';
 import { caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
-import { replayText } from './replay-text.js';
+import { replayText } from '../replay-run.js';
 import { replayedCase } from './replayed-case.js';
 
 const cell = { check: 'shared-cache', node: 'n3', part: 'write' };

@@ -1,8 +1,9 @@
+import { hash } from 'node:crypto';
 import type { Dispatcher } from 'undici';
-import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Cluster, ClusterNode } from '../../cluster-file/cluster.js';
 import { LISTED_FIELDS } from '../../contracts/listed-fields.js';
 import { destinationName } from '../../model/key.js';
-import type { Outcome } from '../../model/observation.js';
+import type { HttpResponse, Outcome } from '../../model/observation.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { Tokens } from '../tokens.js';
 import { classifyHttpError } from './classify-http.js';
@@ -11,12 +12,41 @@ import { Ended } from './deadline.js';
 import { Deadlines } from './deadlines.js';
 import { Dispatchers } from './dispatchers.js';
 import type { WasStarvedFor } from './patient-timer.js';
-import { type HttpTarget, pathBelow, placeOf } from './place.js';
+import type { HttpTarget } from './place.js';
+import { pathBelow, placeOf } from './place.js';
 import { type ProxyError, refusedForward } from './proxy-error.js';
 import { forwardHeaders } from './route.js';
-import { servedBy } from './served-by.js';
-import { sourceAddress } from './source-address.js';
 import { type Head, type Received, Transfer } from './transfer.js';
+
+/** Linux takes every address of 127.0.0.0/8 for its own; others have only the first. */
+const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
+
+/**
+ * Another address of this machine for a place on its loopback; undefined: the system's choice. Balancers that go by the client's network look at
+ * the first three numbers of an address (`ip_hash` of nginx), so these differ, and in no order that such a sum could cancel out.
+ */
+export function sourceAddress({ url, route }: HttpTarget, nth: number | undefined): string | undefined {
+  if (nth === undefined || route !== undefined || !HAS_ALL_OF_LOOPBACK || !/^127(\.\d+){3}$/.test(url.hostname)) return undefined;
+  const [second = 0, third = 0] = hash('sha256', `client ${nth}`, 'buffer');
+  return `127.${second}.${third}.${1 + (nth % 250)}`;
+}
+
+const MAX_NAME = 200;
+
+function namesOf(node: ClusterNode): readonly string[] {
+  const { host, hostname, port, protocol } = new URL(node.url);
+  const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
+  return [node.id, host, withPort, ...(node.upstream === undefined ? [] : [node.upstream])];
+}
+
+/** Who answered, as the balancer's header has it. After a failover nginx lists all it tried: the last one answered. */
+function servedBy(headers: Readonly<Record<string, string>>, cluster: Cluster): Pick<HttpResponse, 'servedBy'> {
+  const raw = headers[cluster.entry?.upstreamHeader?.toLowerCase() ?? '']?.trim().slice(0, MAX_NAME);
+  if (!raw) return {};
+  const last = raw.split(',').at(-1)?.trim() ?? raw;
+  const node = cluster.nodes.find((candidate) => namesOf(candidate).some((name) => name === raw || name === last));
+  return { servedBy: { raw, ...(node ? { node: node.id } : {}) } };
+}
 
 /** Longest header value and most headers that are kept: odd servers send more than anybody wants to read. */
 const MAX_VALUE = 2048;

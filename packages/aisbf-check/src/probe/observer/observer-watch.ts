@@ -3,9 +3,16 @@ import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { isLostConnection } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { ObserverHealth } from '../../model/observer-health.js';
-import { type Slice, starvedSpans, WAITING_SHARE } from './starved-spans.js';
+import type { Slice } from './starved-spans.js';
+import { starvedSpans, WAITING_SHARE } from './starved-spans.js';
 import { type SystemTimes, systemTimes } from './system-times.js';
-import { waitedWithin } from './waited-within.js';
+
+/** How long this process had work and no processor in that time, in milliseconds; a stretch that is only partly in it counts for that part. */
+export const waitedWithin = (slices: readonly Slice[], fromMs: number, toMs: number): number =>
+  slices.reduce((sum, slice) => {
+    const overlap = Math.min(slice.toMs, toMs) - Math.max(slice.fromMs, fromMs);
+    return overlap <= 0 ? sum : sum + ((slice.waitedMs ?? 0) * overlap) / (slice.toMs - slice.fromMs);
+  }, 0);
 
 const SLICE_MS = 500;
 /** The histogram counts from one tick of its timer to the next, so an idle process shows this much. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { waitedWithin } from './waited-within.js';
+import { waitedWithin } from './observer-watch.js';
 
 const slices = [0, 500, 1000].map((fromMs) => ({ fromMs, toMs: fromMs + 500, delayMs: 0, waitedMs: 400 }));
 

@@ -4,18 +4,30 @@ import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
 import type { Document } from '../document.js';
 import { groupsOf } from '../failing-cases.js';
+import { gridOf } from '../grid-data.js';
 import { headlineOf } from '../headline.js';
 import { repeatCommand } from '../repeat.js';
 import type { Reporter } from '../reporter.js';
 import { singleNodeText } from '../single-node.js';
 import { truncationOf } from '../truncation.js';
-import { MARKS, plural } from '../words.js';
+import { LEGEND, MARKS, plural } from '../words.js';
 import { differencesOf } from './differences.js';
 import { findingSection } from './findings.js';
-import { gridTable } from './grid.js';
-import { type Markup, NOTHING } from './markup.js';
+import type { Markup } from './markup.js';
+import { NOTHING } from './markup.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
+
+/** Checks by nodes. */
+function gridTable(view: RunView): Markup {
+  const { columns, rows } = gridOf(view);
+  const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
+  const body = rows.map(({ check, marks }) => {
+    const fields = marks.map((mark) => html`<td class="${mark?.status ?? ''}">${mark?.text ?? ''}</td>`);
+    return html`<tr><th scope="row">${check}</th>${fields}</tr>`;
+  });
+  return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by check and node"><table class="grid"><thead><tr><th scope="col">check</th>${head}</tr></thead><tbody>${body}</tbody></table></div><p class="dim">${LEGEND}</p>`;
+}
 
 /** Failed and unknown test cases, alike ones together, each group with the command that repeats its first. */
 function failedTestCases(view: RunView, all: boolean): Markup {

@@ -1,9 +1,25 @@
 import type { Secret } from 'aisbf-check';
+import { terminalText } from 'aisbf-check/commands';
 import { detailsOf, titleOf } from '../alert.js';
 import type { Alert } from '../alert-schema.js';
 import { type Channel, postJson } from './channel.js';
-import { cardText, slackText } from './chat-text.js';
 import { shorten } from './shorten.js';
+
+/**
+ * A text for Slack, sent with `mrkdwn: false`: three signs are read as markup all the same, and so begin links and mentions
+ * (https://docs.slack.dev/messaging/formatting-message-text#escaping).
+ */
+export const slackText = (text: string): string =>
+  terminalText(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+
+/**
+ * A text in an adaptive card. A `TextBlock` would read Markdown in it, and has no escape; a `TextRun` shows it as it is
+ * (https://adaptivecards.io/explorer/TextRun.html).
+ */
+export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {}) => ({
+  type: 'RichTextBlock',
+  inlines: [{ type: 'TextRun', text: terminalText(text), ...style }],
+});
 
 /** An incoming webhook of Slack. */
 export const slack = (url: Secret): Channel => ({

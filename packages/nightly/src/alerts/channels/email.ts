@@ -5,7 +5,9 @@ import { terminalText } from 'aisbf-check/commands';
 import { causeOf, ServiceError } from 'aisbf-check/runs';
 import { detailsOf, titleOf } from '../alert.js';
 import type { Channel } from './channel.js';
-import { mailHeader } from './mail-text.js';
+
+/** A text for a header: one line, as a line break would begin the next header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */
+export const mailHeader = (text: string): string => terminalText(text).replace(/\s+/g, ' ').trim();
 
 type Email = NonNullable<NonNullable<Cluster['notify']>['email']>;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cardText, slackText } from './chat-text.js';
-import { mailHeader } from './mail-text.js';
+import { cardText, slackText } from './chat.js';
+import { mailHeader } from './email.js';
 
 const NAME = 'shop **bold** [link](http://127.0.0.1/x) <!channel> & <http://127.0.0.1|x>\u0007';
 

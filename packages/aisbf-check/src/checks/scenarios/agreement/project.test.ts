@@ -1,6 +1,6 @@
 import { compile, search } from '@jmespath-community/jmespath';
 import { expect, test } from 'vitest';
-import { project } from './project.js';
+import { project } from './value.js';
 
 test.each([{ ids: ['b', 'a', 'B', 'é', 'a'] }, { ids: ['\u{1f600}', '\uffee', 'a'] }, { ids: [3, 20, 1] }, { ids: [] }])(
   'sorts %j as JMESPath does',

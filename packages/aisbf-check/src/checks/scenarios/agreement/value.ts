@@ -1,9 +1,10 @@
-import { compile } from '@jmespath-community/jmespath';
+import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
 import { isBefore, lacksVersion, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
 import { oncePer } from '../../../model/once.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { Json } from '../../../model/test-result.js';
 import type { CheckContext } from '../../core/check.js';
+import type { PlainJson } from '../../core/json.js';
 import { toJson } from '../../core/json.js';
 import { end, type Judging } from '../../core/judging.js';
 import { identityOf } from '../../core/nodes.js';
@@ -12,7 +13,19 @@ import { fail, needMissing } from '../../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../../probes/http.js';
 import { bodyOf, type Reading, readerOf } from '../endpoint.js';
 import type { AgreementItem } from './items.js';
-import { project } from './project.js';
+
+type Expression = ReturnType<typeof compile>;
+
+/** Such texts JavaScript sorts by code point, as JMESPath does. */
+const isPlainText = (value: unknown): value is string => typeof value === 'string' && !/[\ud800-\udfff]/.test(value);
+
+/** What a JMESPath expression gives. The library compares texts sign by sign, which takes seconds for the ids of thousands of models. */
+export function project(expression: Expression, json: PlainJson): unknown {
+  const [listed, ...others] = expression.type === 'Function' && expression.name === 'sort' ? expression.children : [];
+  if (listed === undefined || others.length > 0) return TreeInterpreter.search(expression, json);
+  const list: unknown = TreeInterpreter.search(listed, json);
+  return Array.isArray(list) && list.every(isPlainText) ? list.toSorted() : TreeInterpreter.search(expression, json);
+}
 
 /** Parsed once, not once for each node. @throws where it is no JMESPath */
 const expressionOf = oncePer(({ project = '@' }: AgreementItem['item']) => compile(project));
