@@ -16,6 +16,7 @@ test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only']
 
 test.each([
   'redis-evicts',
+  'redis-emptied@released',
   'tokens-hashed@field',
   'table-grant-missing@field',
   'default-response-prefix',

@@ -16,12 +16,9 @@ const suspects = ({ culprits }: Finding, factor: FactorName): boolean => culprit
 const isDefinite = ({ finding, isCorrelation }: Cause): boolean =>
   isCorrelation !== true && finding.culprits.length > 0 && finding.rivals.length === 0;
 
-/** Whether test cases that are still open could move the finding to a shared component. */
-function awaitsOthers(finding: Finding, { openChecks }: Witnesses, checks: readonly Check[]): boolean {
-  const isOfAll = suspects(finding, 'everything');
-  if (isOfAll && finding.checks.some((id) => openChecks.has(id))) return true;
-  // A cache may lose any entry, so a missing one counts against nodes only after the cache itself is judged.
-  const isOfNodes = isOfAll || suspects(finding, 'node');
+/** A cache may lose any entry, so missing ones count against nodes only after the cache itself is judged. */
+function awaitsCache(finding: Finding, { openChecks }: Witnesses, checks: readonly Check[]): boolean {
+  const isOfNodes = suspects(finding, 'everything') || suspects(finding, 'node');
   return isOfNodes && finding.layer === 'cache' && checks.some(({ id, layer }) => layer === 'cache' && openChecks.has(id));
 }
 
@@ -66,6 +63,8 @@ export function candidatesIn({ record, verdicts, isIdle }: Interim, checks: read
   const failed = new Set(view.cells.flatMap(({ id, verdict }) => (verdict.status === 'fail' ? [id] : [])));
   const certaintyOf = (cause: Cause): Candidate['certain'] => {
     const { finding, cells, restsOn = cells, isGeneral } = cause;
+    if (awaitsCache(finding, witnesses, checks)) return 'no';
+    const isOpen = finding.checks.some((id) => witnesses.openChecks.has(id));
     const { all, strong, late } = supportOf(cause, witnesses, verdicts);
     const isOfNode = suspects(finding, 'node');
     // The responses that are still to come may name it better; and one failure is no pattern.
@@ -74,10 +73,10 @@ export function candidatesIn({ record, verdicts, isIdle }: Interim, checks: read
     // In the first burst of a run any failure looks like an outage, so there its effects are not enough.
     const isOutage = isOfNode && (finding.pattern === 'outages' || finding.pattern === 'stopped');
     const isProven = (!isOutage || restsOn.some((id) => witnesses.ids.has(id))) && (isSilent ? all > 0 : strong > late);
-    // Requests that are still under way may show the same elsewhere, or the contrary.
-    if (isProven && (isIdle || isSilent) && !awaitsOthers(finding, witnesses, checks)) return 'now';
+    // Requests under way may show the same elsewhere, or the contrary; open test cases may move a failure of all nodes to a shared component.
+    if (isProven && (isIdle || isSilent) && !(isOpen && suspects(finding, 'everything'))) return 'now';
     if (finding.severity === 'warning') return 'no';
-    const hasEnded = all > 0 && late === 0 && !finding.checks.some((id) => witnesses.openChecks.has(id));
+    const hasEnded = all > 0 && late === 0 && !isOpen;
     const isRepeated = all >= 2 && cells.filter((id) => failed.has(id)).length >= 2 && (isProven || !isOfNode);
     return hasEnded || isRepeated ? 'if-it-lasts' : 'no';
   };
