@@ -64,13 +64,20 @@ describe(`the same fault at two places (${sampleText(cases.length, possible.leng
 });
 
 describe('the same fault on every node', () => {
+  // Without a proof: that of a node's fault may need a healthy node beside it.
+  const onEveryNode = async (id: string) => {
+    const lab = await startLab({ nodes: 3, engine: 'native', disguise: { seed } });
+    const fault = allFaults.find((one) => one.id === id);
+    for (const node of lab.spec.nodes) await fault?.on(lab, node.id).inject();
+    return lab;
+  };
+
   it.each([
     ['node-rate-limits', 'every-node-rate-limits', 'setting client_rate_limiting', 'harness'],
     ['node-flaps', 'every-node-drops-connections', 'everything *', 'infrastructure'],
     ['node-errors', 'every-chat-fails', 'everything *', 'infrastructure'],
   ])('%s is no single node, but %s', async (fault, id, suspect, fix) => {
-    const faults = ['aisbf-1', 'aisbf-2', 'aisbf-3'].map((node) => `${fault}:${node}`);
-    await using lab = await startLab({ nodes: 3, engine: 'native', faults, disguise: { seed } });
+    await using lab = await onEveryNode(fault);
     const { findings } = await diagnoseLab(lab);
     expect(
       findings.map((one) => ({ id: one.id, culprits: one.culprits.map(({ factor, level }) => `${factor} ${level}`), fix: one.fix })),
