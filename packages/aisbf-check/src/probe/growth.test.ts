@@ -36,7 +36,14 @@ class CountingResponses extends LiveResponses {
 }
 
 /** What a check is told by so many nodes: the same to ask and to judge by, so it is run once. */
-const runsOf = oncePer((check: Check) => memoize((nodes: number) => rerun({ checks: [check], ...labOf(nodes) })));
+const runsOf = oncePer((check: Check) =>
+  memoize((nodes: number) => {
+    const { cluster, edits } = labOf(nodes);
+    // How long a run observes depends on the clock, not on the number of nodes.
+    const limits = { ...healthy().started.cluster.limits, observeMs: 0 };
+    return rerun({ checks: [check], cluster: { ...cluster, limits }, edits });
+  }),
+);
 
 const counting = (observations: readonly Observation[]): CountingResponses => {
   const responses = new CountingResponses();
@@ -55,8 +62,7 @@ function looksOfSending(check: Check, nodes: number): number {
   expect(cells.length).toBeGreaterThan(0);
   const seen = counting(record.observations);
   const open = collector({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
-  // How long a check watches depends on the times in the record.
-  expect(open.filter(({ isOptional }) => !isOptional)).toEqual([]);
+  expect(open).toEqual([]);
   return seen.looks;
 }
 
