@@ -2,6 +2,7 @@ import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } f
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
+import { eventsIn } from './pack.js';
 import type { InForce, Said } from './stored.js';
 import type { Wanted } from './wanted.js';
 
@@ -26,7 +27,7 @@ function failuresIn({ cells }: RunView): string {
 
 /** Judges and diagnoses a run record: what is said of it, and what of that is not true. */
 export function judgeText(text: string, faults: readonly InForce[], wanted?: Wanted): Said {
-  const events = text.split('\n').flatMap((line): readonly unknown[] => (line === '' || line.startsWith('#') ? [] : [JSON.parse(line)]));
+  const events = eventsIn(text);
   const { document, view } = assessOnItsDay(recordOf(events), allChecks);
   const { exitCode, findings } = document;
   return {

@@ -31,3 +31,7 @@ export function unpack(packed: Buffer): ReadonlyMap<string, string> {
     }),
   );
 }
+
+/** The events of one record, without its remarks. */
+export const eventsIn = (text: string): readonly unknown[] =>
+  text.split('\n').flatMap((line): readonly unknown[] => (line === '' || line.startsWith('#') ? [] : [JSON.parse(line)]));

@@ -3,6 +3,7 @@ import { maxBy } from 'es-toolkit';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { EarlyFindings } from '../../packages/aisbf-check/src/run/early/early-findings.js';
 import { errorsIn } from '../corpus/errors-in.js';
+import { eventsIn } from '../corpus/pack.js';
 import type { StoredRecord } from '../corpus/stored.js';
 import { momentsOf } from './moments.js';
 import type { Said } from './said.js';
@@ -25,8 +26,7 @@ export interface FirstWord {
   readonly load: number | undefined;
 }
 
-export const recordIn = (text: string): RunRecord =>
-  recordOf(text.split('\n').flatMap((line): readonly unknown[] => (line === '' || line.startsWith('#') ? [] : [JSON.parse(line)])));
+export const recordIn = (text: string): RunRecord => recordOf(eventsIn(text));
 
 function longestBefore({ observations }: RunRecord, ms: number): string {
   const longest = maxBy(

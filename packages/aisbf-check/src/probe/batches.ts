@@ -23,7 +23,7 @@ export class Batches {
 
   /** True when every request of them has a result. */
   get isIdle(): boolean {
-    return [...this.#batches.values()].every((requests) => requests.every(({ key }) => this.session.seen.has(key)));
+    return this.underWay().length === 0;
   }
 
   /** True when all that was under way at the beginning of the last round has ended. */

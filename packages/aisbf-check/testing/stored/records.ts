@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { memoize, once } from 'es-toolkit';
-import { unpack } from '../../../../tools/corpus/pack.js';
+import { eventsIn, unpack } from '../../../../tools/corpus/pack.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { recordOf } from '../../src/record/reader.js';
 
@@ -28,7 +28,7 @@ export const stored = memoize((name: string): RunRecord => {
   const text = pack === undefined ? undefined : textsOf(pack).get(name);
   if (text === undefined)
     throw new Error(`Failed to read ${name}: there is no such record. Please take a name from fixtures/corpus/*.yaml.`);
-  return recordOf(text.split('\n').flatMap((line): readonly unknown[] => (line === '' || line.startsWith('#') ? [] : [JSON.parse(line)])));
+  return recordOf(eventsIn(text));
 });
 
 /** Today's probes on a healthy lab, under the names of `docs/faults.md`. `npm run record:healthy` records it. */

@@ -3,6 +3,7 @@ import type { ErrorClass, Observation, Outcome, Response } from '../../../src/mo
 import { answered } from '../../checks/outcomes.js';
 import { type Edit, http, type Where } from '../edits.js';
 import { healthy, stored as storedRecord } from '../records.js';
+import { rewritten } from '../store-responses.js';
 
 export const both =
   (...all: readonly Where[]): Where =>
@@ -35,12 +36,8 @@ export function counted(where: Where, isHit: (nth: number) => boolean): Where {
 }
 
 /** Changes responses of any kind; undefined: that one stays. */
-export const responding =
-  (change: (response: Response, stored: Observation) => Response | undefined): Edit =>
-  (stored) => {
-    const answer = stored.outcome.kind === 'answered' ? change(stored.outcome.answer, stored) : undefined;
-    return answer && { outcome: { kind: 'answered', answer } };
-  };
+export const responding = (change: (response: Response, stored: Observation) => Response | undefined): Edit =>
+  rewritten(() => true, change);
 
 /** Where a writer drops out, its reader repeats the chat of another one, which the record (default: the healthy lab) lacks: it gets that completion. */
 export const servedFromCache =

@@ -1,8 +1,8 @@
 import { omit, once, pick } from 'es-toolkit';
-import { allChecks } from '../../../src/checks/registry.js';
 import type { Cluster } from '../../../src/cluster-file/cluster.js';
 import type { FindingId } from '../../../src/diagnose/findings/named-finding.js';
 import type { Finding } from '../../../src/model/finding.js';
+import { checksNamed } from '../checks-named.js';
 import { type Diagnosed, diagnosed, diagnosedRerun } from '../diagnosed.js';
 import type { Edit } from '../edits.js';
 import { healthy, stored } from '../records.js';
@@ -45,7 +45,7 @@ export function diagnosedWith({ record: name, checks, cluster, undeclared = [], 
   return diagnosedRerun({
     record,
     edits,
-    ...(checks && { checks: allChecks.filter(({ id }) => checks.includes(id)) }),
+    ...(checks && { checks: checksNamed(...checks) }),
     ...(cluster && { cluster: cluster(record.started.cluster) }),
   });
 }
