@@ -111,3 +111,11 @@ test.each([0, 10_000])('late replies without a witness blame nobody, with %i ms 
   const { results } = rerun({ checks: [redisHealth], cluster, edits: watching({ late, replies: 50 }) });
   expect(results.get('redis-health/-/-/-/-/latency')).toMatchObject({ status: 'pass', data: { late: 3 } });
 });
+
+test.each([
+  ['every write', 9, false],
+  ['some writes', 4, true],
+])('a Redis is watched a second time only if it refuses some writes and not all: %s', (_, times, isWatchedAgain) => {
+  const edits = watching({ writes: { tried: 9, refused: times, words: ['READONLY'] }, looks: [[0, 1, 'writes', true]] });
+  expect(rerun({ checks: [redisHealth], edits }).sent.some(({ kind }) => kind === 'http')).toBe(isWatchedAgain);
+});

@@ -68,9 +68,10 @@ function watchIn({ outcome, question }: Observation): StoreWatch {
 }
 
 /** One long pause, or failures among successes: a run that observes its cluster has the time to see whether they return. */
-function isUnsettled(ctx: CheckContext, { looks = [] }: StoreWatch, late: readonly Late[]): boolean {
+function isUnsettled(ctx: CheckContext, { looks = [], writes }: StoreWatch, late: readonly Late[]): boolean {
   if (!mayRepeat(ctx) || looks.length === 0) return false;
-  return late.some((one) => lengthOf(one) >= PAUSE_MS) || looks.some(([, , , failed]) => failed);
+  const refusesAll = writes.refused > 0 && writes.refused === writes.tried;
+  return late.some((one) => lengthOf(one) >= PAUSE_MS) || looks.some(([, , kind, failed]) => failed && !(refusesAll && kind === 'writes'));
 }
 
 /** Long pauses that are some seconds apart show once or twice in a look, which is too few. */
@@ -101,11 +102,13 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<Watched, 'watch' 
 }
 
 /** Watches Redis beside everything that the run sends. Ends the test case where it gives no reply. */
-export function* firstLook(ctx: CheckContext): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch }> {
+export function* firstLook(
+  ctx: CheckContext,
+): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
   const began = yield* beginWatch(ctx);
-  yield* afterAll();
+  const responses = yield* afterAll();
   const look = redisRequest({ name: 'watched', afterMs: MIN_MS });
-  return { began, look, first: watchIn(yield* observe(look)) };
+  return { began, look, responses, first: watchIn(yield* observe(look)) };
 }
 
 /** The same until the run ends, and once more where it seemed late. */

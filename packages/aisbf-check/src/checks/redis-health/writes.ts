@@ -8,7 +8,7 @@ import { allowed } from '../core/nodes.js';
 import { fail, mutatesNotAllowed, notApplicable, pass } from '../core/results.js';
 import { entriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
-import { watched, watchedSoFar } from './watch.js';
+import { firstLook, watched, watchedSoFar } from './watch.js';
 
 /** The first word of an error of Redis is its kind. */
 const CAUSES: readonly (readonly [RegExp, WriteRefusal])[] = [
@@ -36,19 +36,21 @@ function refusalTold({ writes, said }: StoreWatch): { readonly cause: WriteRefus
   return undefined;
 }
 
+/** Undefined unless every canary key was refused, and not for our account. */
+function refusedAll(watch: StoreWatch, evidence: readonly string[]): TestResult<RedisHealthKind> | undefined {
+  const refusal = refusalTold(watch);
+  const { tried, refused, words } = watch.writes;
+  if (refusal === undefined || refused === 0 || refused < tried || words.some(isAccountError)) return undefined;
+  return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, { ...refusal, tried, refused, forMs: watch.forMs });
+}
+
 /** A refusal of the first canary keys needs no more watching. Only the chats show whether a read-only address is a working copy. */
 function* refusedAtOnce(ctx: CheckContext): Judging<TestResult<RedisHealthKind> | undefined> {
   const seen = yield* watchedSoFar(ctx);
-  const refusal = seen && refusalTold(seen.watch);
-  if (seen === undefined || refusal === undefined || refusal.cause === 'read-only') return undefined;
-  const { tried, refused, words } = seen.watch.writes;
-  if (refused === 0 || refused < tried || words.some(isAccountError)) return undefined;
-  return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, seen.evidence, {
-    ...refusal,
-    tried,
-    refused,
-    forMs: seen.watch.forMs,
-  });
+  const refused = seen && refusedAll(seen.watch, seen.evidence);
+  if (refused?.data.cause !== 'read-only') return refused;
+  const { first, look, responses } = yield* firstLook(ctx);
+  return entriesIn(responses).length > 0 ? undefined : refusedAll(first, [look.key]);
 }
 
 /** Whether the shared Redis takes writes. */
