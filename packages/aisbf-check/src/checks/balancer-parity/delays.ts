@@ -12,6 +12,7 @@ import { probedNodes } from '../core/nodes.js';
 import { fail, withData } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import { lateReadIn, mostRepeats, repeatFailed, repeatLate } from '../scenarios/repeated-reads.js';
+import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
 
 type Result = TestResult<BalancerParityKind>;
@@ -53,7 +54,9 @@ export function* withPattern(ctx: CheckContext, result: Result): Judging<Result>
     return result;
   }
   const nodes = controlsOf(ctx).map(({ id }) => toNode(id));
-  const read = nodes.length === 0 || balanced.some(({ admission }) => admission?.limited) ? undefined : lateReadIn(own, direct);
+  const slowNodes = slowNodesIn(direct);
+  const unexplained = own.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
+  const read = nodes.length === 0 || balanced.some(({ admission }) => admission?.limited) ? undefined : lateReadIn(unexplained, direct);
   const delay = read && (yield* repeatLate(ctx, read, nodes, delayIn));
   if (read === undefined || delay === undefined) return result;
   const { pattern, ms, late, detail } = delay;

@@ -8,6 +8,7 @@ import type { ErrorClass, Outcome, Row } from '../../model/observation.js';
 import { identities } from '../identities/check.js';
 import { nodeHealth } from '../node-health/check.js';
 import { revocation } from '../revocation/check.js';
+import { routeMatrix } from '../route-matrix/check.js';
 import { sharedDatabase } from '../shared-database/check.js';
 import { databaseState } from './check.js';
 
@@ -150,4 +151,19 @@ test.each([
   const error = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
   const edits = [counting(name, 900, 900 + rise), instead(fails, error)];
   expect(resultOf('connections', { checks: [databaseState, identities], edits })?.code).toBe(code);
+});
+
+test.each([
+  ['took a pause longer than others', 1500, 8],
+  ['took their usual time', undefined, 0],
+])('after the observation MySQL is still watched if chats %s', (_, ms, watches) => {
+  const edits = ms === undefined ? [] : [taking(http({ node: 'aisbf-1', chat: true }), ms)];
+  const cluster = { limits: { ...healthy().started.cluster.limits, observeMs: 1 } };
+  const { sent } = rerun({ checks: [databaseState, identities, routeMatrix], cluster, edits });
+  expect(sent.filter((one) => one.kind === 'sql' && one.pauseMs !== undefined)).toHaveLength(watches);
+});
+
+test('a slow node is no reason for a second look at MySQL', () => {
+  const { sent } = rerun({ record: stored('node-slow-to-connect@aisbf-1'), checks: [databaseState, identities, nodeHealth] });
+  expect(sent.filter((one) => one.kind === 'http' && one.pauseMs !== undefined && !one.fresh)).toEqual([]);
 });

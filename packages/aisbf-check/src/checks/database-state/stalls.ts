@@ -1,3 +1,5 @@
+import { groupBy } from 'es-toolkit';
+import { httpExchanges } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -9,6 +11,7 @@ import { identityOf, probedNodes, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
 import { mayRepeat } from '../scenarios/repeated-reads.js';
+import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
 import { lookUpAgain } from './requests.js';
 
@@ -23,6 +26,8 @@ const TIMEOUT = 20;
 const EVERY_MS = 200;
 /** Statements while the run observes its nodes. A longer observation spreads them. */
 const MAX_WATCHES = 40;
+/** So many are sent even if the observation is over, where chats may have waited for MySQL: about two seconds. */
+const MIN_WATCHES = 8;
 /** So many late statements, and late nodes among them, are no chance. */
 const ENOUGH = 4;
 const ENOUGH_NODES = 2;
@@ -59,7 +64,11 @@ const needsMysql = ({ cluster }: CheckContext, { question: request }: Observatio
 /** Whether a second look is worth its time: nodes were late for what needs MySQL at several moments, or nobody but this check sent anything of the kind. */
 function isSuspect(ctx: CheckContext, responses: Responses): boolean {
   const needing = [...responses.all()].filter((one) => needsMysql(ctx, one));
-  const late = needing.filter(({ outcome, durationMs }) => outcome.kind === 'answered' && durationMs >= SUSPICIOUS_MS);
+  const slowNodes = slowNodesIn(httpExchanges(responses.all()));
+  const late = needing.filter(
+    ({ question, outcome, durationMs }) =>
+      outcome.kind === 'answered' && durationMs >= SUSPICIOUS_MS && !slowNodes.has(question.factors.node ?? ''),
+  );
   const hasPaused =
     lateAlone(late.map(spanOf), [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered').map(spanOf), PAUSE_MS).length > 1;
   return (
@@ -69,12 +78,24 @@ function isSuspect(ctx: CheckContext, responses: Responses): boolean {
   );
 }
 
+/** Chats over several providers took a pause longer than other chats over the same. */
+function haveChatsPaused(responses: Responses): boolean {
+  const chats = httpExchanges(responses.all()).filter(
+    ({ request, http }) => request.factors.provider !== undefined && http?.status === 200,
+  );
+  const times = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((own) =>
+    own.map(({ tookMs }) => tookMs),
+  );
+  return times.filter((own) => Math.max(...own) - Math.min(...own) >= PAUSE_MS).length > 1;
+}
+
 /** Repeats one statement for as long as the run observes its nodes anyway: a pause may fall between all other statements of a run. */
 function* pausesWhileObserved(ctx: CheckContext, responses: Responses): Judging<boolean> {
   const { observeMs } = ctx.cluster.limits;
   const pauseMs = Math.max(EVERY_MS, observeMs / MAX_WATCHES);
   let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
-  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES && nowMs + pauseMs < observeMs; nth += 1) {
+  const fewest = haveChatsPaused(responses) ? MIN_WATCHES : 0;
+  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES && (nth < fewest || nowMs + pauseMs < observeMs); nth += 1) {
     const look = yield* observe({ ...lookUpAgain(`watch-${nth}`), pauseMs, isOptional: true });
     if (look.outcome.kind === 'withheld') break;
     if (lengthOf(spanOf(look)) >= PAUSE_MS) return true;
