@@ -6,7 +6,7 @@ import { Batches } from './batches.js';
 import { collector, lowestPhase, type PlannedCase } from './collect.js';
 import { Opening } from './opening.js';
 import type { Session } from './session.js';
-import { startable } from './startable.js';
+import { chatsFirst, startable } from './startable.js';
 
 /** No check needs nearly as many; one that always asks something new must not run for ever. */
 const MAX_ROUNDS = 250;
@@ -18,7 +18,7 @@ function nextOf(session: Session, open: readonly ProbeRequest[], batches: Batche
   if (session.signal.aborted) return open;
   const underWay = batches.underWay();
   const awaited = batches.awaited(underWay);
-  const admitted = opening.admit(open, awaited);
+  const admitted = chatsFirst(opening.admit(open, awaited), awaited);
   return underWay.length === 0 ? lowestPhase(admitted) : startable(admitted, awaited, session.undecidedPlaces());
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { chat, get, node } from '../../testing/probe/requests.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { lowestPhase } from './collect.js';
-import { startable } from './startable.js';
+import { chatsFirst, startable } from './startable.js';
 
 const read = (place: string, path = '/') => get(node(place), path);
 const insert: ProbeRequest = { kind: 'sql', key: 'insert', effect: 'mutates', factors: {}, account: 'write', sql: 'INSERT', params: [] };
@@ -65,4 +65,12 @@ test('a request that is under way within another is not sent beside it', () => {
   };
   expect(startable([direct], [bracket], new Set())).toEqual([]);
   expect(startable([bracket], [direct], new Set())).toEqual([]);
+});
+
+test('paced probes wait for chats that are wanted or under way, but not for paced ones', () => {
+  const paced = get(node('b'), '/', { pauseMs: 250 });
+  const control = { ...direct, pauseMs: 200 };
+  expect(chatsFirst([paced, read('a'), direct], nobody)).toEqual([read('a'), direct]);
+  expect(chatsFirst([paced], [direct])).toEqual([]);
+  expect(chatsFirst([paced, control], [control])).toEqual([paced, control]);
 });

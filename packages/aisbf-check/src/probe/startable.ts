@@ -12,6 +12,13 @@ const FIRST_THAT_BUILDS_ON_OTHERS = 3;
 
 const isAlone = (request: ProbeRequest): boolean => ALONE.has(phaseOf(request));
 
+const isPaced = (request: ProbeRequest): boolean => 'pauseMs' in request && request.pauseMs !== undefined;
+const isChatNow = (request: ProbeRequest): boolean => phaseOf(request) >= FIRST_OF_CHATS && !isAlone(request) && !isPaced(request);
+
+/** Paced probes observe the cluster for seconds, and no chat begins beside them. So they wait for the chats that are wanted or under way. */
+export const chatsFirst = (open: readonly ProbeRequest[], awaited: readonly ProbeRequest[]): readonly ProbeRequest[] =>
+  open.some(isChatNow) || awaited.some(isChatNow) ? open.filter((request) => !isPaced(request)) : open;
+
 /** Places that a request goes to. */
 function placesOf(request: ProbeRequest): readonly string[] {
   if (request.kind === 'http' || request.kind === 'tls') return [destinationName(request.to)];
