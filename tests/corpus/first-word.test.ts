@@ -27,6 +27,10 @@ test.each([
   'all-nodes-fell-back@released',
   'provider-fails-every-sixth',
   'q36-rolling-update',
+  'q16-provider-cold-start',
+  'q10-redis-maxclients',
+  's21-node-freezes-at-first-look-up',
+  'redis-read-only',
   's16-firewall-refuses-declared-prompt',
 ])('%s looks like another cause at first, which is not said', (name) => expect(named(name).takenBack).toEqual([]));
 
@@ -37,6 +41,21 @@ test.each(['redis-hangs', 'node-hangs@aisbf-2'])('%s is said early: it responded
 test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is said in the first half of its run: it lasts', (name) => {
   const { firstMs, endMs, takenBack } = named(name);
   expect(firstMs).toBeLessThan(endMs / 2);
+  expect(takenBack).toEqual([]);
+});
+
+test.each(['node-responds-late@aisbf-3', 'node-slow@aisbf-1', 'node-slow-to-connect@aisbf-1', 'balancer-slow', 'mysql-slow'])(
+  '%s is said in the first third of its run: every read is slow',
+  (name) => {
+    const { firstMs, endMs, early, takenBack } = named(name);
+    expect(firstMs).toBeLessThan(endMs / 3);
+    expect({ early, takenBack }).toEqual({ early: [expect.stringContaining('-slow')], takenBack: [] });
+  },
+);
+
+test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])('%s is said before the observation ends', (name) => {
+  const { firstMs, endMs, takenBack } = named(name);
+  expect(firstMs).toBeLessThan(endMs - 5000);
   expect(takenBack).toEqual([]);
 });
 

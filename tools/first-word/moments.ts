@@ -8,13 +8,14 @@ import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-i
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import { bearsDelay, LONG_WAIT_MS } from '../../packages/aisbf-check/src/probe/in-flight.js';
+import { isFlowing, keepWaiting, Slowness } from '../../packages/aisbf-check/src/probe/in-flight.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** What a run knew in a quiet moment. Valid until the next one is taken. */
 export interface Moment extends Interim {
   readonly atMs: number;
+  readonly isKeptWaiting: boolean;
 }
 
 const beginOf = ({ atMs, question }: Observation): number => atMs - ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
@@ -27,17 +28,33 @@ const ROUNDING_MS = 2;
 const isSingle = ({ question, outcome }: Observation): boolean =>
   question.kind !== 'bracket' && question.kind !== 'convergence' && outcome.kind !== 'withheld';
 
-/** The first quiet moment after so many responses and before the next one. */
-function quietAfter(observations: readonly Observation[], count: number): Pick<Moment, 'atMs' | 'isIdle'> | undefined {
+/** While nothing arrives, a run looks whether it is due about so often. */
+const EVERY_MS = 500;
+
+/** The quiet moments after so many responses and before the next one. */
+function* quietAfter(
+  observations: readonly Observation[],
+  count: number,
+  slowness: Slowness,
+): Generator<Omit<Moment, 'record' | 'verdicts'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
-  if (last === undefined || next === undefined || last.round === 0) return undefined;
+  if (last === undefined || next === undefined || last.round === 0) return;
   // When the run went on, so that the time of a look is included.
   const wentOnMs = Math.min(...later.map(beginOf));
-  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return { atMs: wentOnMs, isIdle: true };
+  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last))
+    return yield { atMs: wentOnMs, isIdle: true, isFlowing: false, isKeptWaiting: false };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
-  const atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map((one) => one.atMs + LONG_WAIT_MS));
-  const isQuiet = atMs < endOf(next) && sentBy(atMs).every((one) => bearsDelay(one.question, atMs - one.atMs));
-  return isQuiet ? { atMs, isIdle: false } : undefined;
+  const slowAtMs = ({ question, atMs }: Observation): number => atMs + slowness.slowAfterMs(question);
+  for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += EVERY_MS) {
+    const sent = sentBy(atMs);
+    if (sent.every((one) => slowAtMs(one) <= atMs + ROUNDING_MS))
+      yield {
+        atMs,
+        isIdle: false,
+        isFlowing: sent.some((one) => isFlowing(one.question, atMs + ROUNDING_MS - one.atMs)),
+        isKeptWaiting: keepWaiting(sent.map(({ question }) => question)),
+      };
+  }
 }
 
 function cutAt({ repeated: _, ended, ...record }: RunRecord, count: number, atMs: number): RunRecord {
@@ -75,14 +92,16 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
         throw error;
       })
       .filter(({ key }) => !recorded.has(key));
+  const slowness = new Slowness();
   for (const [index, observation] of record.observations.entries()) {
     arrived.set(observation.question.key, observation);
-    const quiet = quietAfter(record.observations, index + 1);
-    if (quiet === undefined) continue;
+    if (isSingle(observation)) slowness.ended(observation.question, observation.durationMs);
+    const quiet = [...quietAfter(record.observations, index + 1, slowness)];
+    if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSent(request));
     // Repeats follow. The run does not look at itself during them.
     if (verdicts.size === record.planned?.cells.length) return;
-    yield { ...quiet, record: cutAt(record, index + 1, quiet.atMs), verdicts };
+    for (const one of quiet) yield { ...one, record: cutAt(record, index + 1, one.atMs), verdicts };
   }
 }

@@ -3,6 +3,9 @@ import { isMeanwhile, lengthOf, type Span } from './moments.js';
 /** More than a network explains: a server in the same region responds within a few milliseconds, one across an ocean within 150. */
 export const SLOW_MS = 200;
 
+/** Fewer responses may all come from one pause. */
+export const FEWEST_SLOW = 6;
+
 export interface Slowness<T extends Span> {
   /** Enough of them that no single pause of this machine delayed all. */
   readonly quickest: readonly T[];
@@ -13,7 +16,6 @@ export interface Slowness<T extends Span> {
 }
 
 export interface SlownessLimits {
-  /** Fewer responses may all come from one pause. */
   readonly fewest?: number;
   readonly slowMs?: number;
   /** A busy machine is slow with all components alike. */
@@ -31,7 +33,7 @@ export function slownessOf<T extends Span>(
   others: readonly Span[],
   limits: SlownessLimits = {},
 ): Slowness<T> | undefined {
-  const { fewest = 6 } = limits;
+  const { fewest = FEWEST_SLOW } = limits;
   const quickest = quickestFirst(own).slice(0, fewest);
   const ms = Math.round(Math.min(...quickest.map(lengthOf)));
   if (own.length < fewest || !isMuchLater(ms, 0, limits)) return undefined;

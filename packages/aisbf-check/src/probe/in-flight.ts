@@ -1,22 +1,44 @@
 import { destinationName } from '../model/key.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../model/probe-request.js';
+import { SLOW_MS } from '../patterns/slowness.js';
 import type { Patience } from './patience.js';
 
 /** A request that has waited so long is slow anyway: a short stand-still of this process changes nothing of what it shows. */
-export const LONG_WAIT_MS = 500;
+const LONG_WAIT_MS = 500;
 
-/** Chats are timed against the limits of their routes, however long they take. */
-const isChat = (request: ProbeRequest): boolean => request.kind === 'http' && request.chat !== undefined;
 const isWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
+const chatOf = (request: ProbeRequest) => (request.kind === 'http' ? request.chat : undefined);
+const placeOf = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
-/** Whether this process may stand still for a moment while a request has waited so many milliseconds. */
-export const bearsDelay = (request: ProbeRequest, waitedMs: number): boolean =>
-  isWatch(request) || (!isChat(request) && waitedMs >= LONG_WAIT_MS);
+/** Which requests under way are slow anyway, by how long they have waited and by the last response of their place. */
+export class Slowness {
+  readonly #slowPlaces = new Set<string>();
+
+  ended(request: ProbeRequest, tookMs: number): void {
+    if (chatOf(request) !== undefined || isWatch(request)) return;
+    if (tookMs >= SLOW_MS) this.#slowPlaces.add(placeOf(request));
+    else if (this.#slowPlaces.size > 0) this.#slowPlaces.delete(placeOf(request));
+  }
+
+  /** After how many milliseconds of waiting it is. A chat is timed against the limits of its routes, and a stream piece by piece. */
+  slowAfterMs(request: ProbeRequest): number {
+    const chat = chatOf(request);
+    if (chat !== undefined) return (chat.stream ? undefined : chat.lateAfterMs) ?? Number.POSITIVE_INFINITY;
+    return isWatch(request) || this.#slowPlaces.has(placeOf(request)) ? 0 : LONG_WAIT_MS;
+  }
+}
+
+/** Whether one of these requests, which are slow, waits for the cluster: the watch of Redis only waits for its time. */
+export const keepWaiting = (requests: readonly ProbeRequest[]): boolean => !requests.every(isWatch);
+
+/** Whether a request has only just been sent: its place is slow, and does not hang. */
+export const isFlowing = (request: ProbeRequest, waitedMs: number): boolean => !isWatch(request) && waitedMs < LONG_WAIT_MS;
 
 /** Requests that were sent and have no response yet, and which of them keep others waiting for nothing. */
 export class InFlight {
   readonly #sinceMs = new Map<HttpRequest, number>();
   readonly #readsSinceMs = new Map<ReadRequest, number>();
+  readonly #slowness = new Slowness();
 
   constructor(
     readonly patience: Pick<Patience, 'overdueAfterMs'>,
@@ -28,7 +50,7 @@ export class InFlight {
   }
 
   end(request: HttpRequest): void {
-    this.#sinceMs.delete(request);
+    this.#ended(this.#sinceMs, request);
   }
 
   /** Notes a read of a store for as long as it takes. */
@@ -37,8 +59,14 @@ export class InFlight {
     try {
       return await outcome;
     } finally {
-      this.#readsSinceMs.delete(request);
+      this.#ended(this.#readsSinceMs, request);
     }
+  }
+
+  #ended<T extends ProbeRequest>(sent: Map<T, number>, request: T): void {
+    const now = this.now();
+    this.#slowness.ended(request, now - (sent.get(request) ?? now));
+    sent.delete(request);
   }
 
   /** Those that were sent at least so many milliseconds ago. */
@@ -51,8 +79,13 @@ export class InFlight {
   get isQuiet(): boolean {
     const now = this.now();
     for (const sent of [this.#sinceMs, this.#readsSinceMs])
-      for (const [request, since] of sent) if (!bearsDelay(request, now - since)) return false;
+      for (const [request, since] of sent) if (now - since < this.#slowness.slowAfterMs(request)) return false;
     return true;
+  }
+
+  get isFlowing(): boolean {
+    const now = this.now();
+    return [...this.#sinceMs, ...this.#readsSinceMs].some(([request, since]) => isFlowing(request, now - since));
   }
 
   /** Names of places with a request that waits for longer than responses take. */

@@ -1,5 +1,5 @@
 import type { TestResult } from '../../model/test-result.js';
-import { slownessOf } from '../../patterns/slowness.js';
+import { FEWEST_SLOW, slownessOf } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
 import { probedNodes } from '../core/nodes.js';
 import { fail, pass, unknown, withData } from '../core/results.js';
@@ -46,6 +46,10 @@ function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: n
     : undefined;
 }
 
+/** Enough responses, of more than one node: what they have in common is not the link to one of them. */
+const isFromSeveral = (balanced: readonly BalancedRequest[]): boolean =>
+  balanced.length >= FEWEST_SLOW && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
+
 /** Whether the balancer responds to every request, and with nodes of the cluster file only. */
 export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
   const { balanced } = traffic;
@@ -66,15 +70,16 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
   if (failed > 0) return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${words})`, evidence, data);
-  if (of < requestsToMeetAll(probedNodes(ctx.cluster).length))
-    return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
-      ...data,
-      because: 'too-few-requests',
-    });
-  const slow = laterThanEveryNode(traffic);
+  const hasMetAll = of >= requestsToMeetAll(probedNodes(ctx.cluster).length);
+  const slow = hasMetAll || isFromSeveral(balanced) ? laterThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {
     const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
     return fail('too-slow', reason, evidence, { ...data, ...slow, failed: of });
   }
+  if (!hasMetAll)
+    return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
+      ...data,
+      because: 'too-few-requests',
+    });
   return pass(`all ${of} requests through the balancer got the expected response`, evidence, data);
 }

@@ -8,15 +8,19 @@ import { judgeRecord } from '../../diagnose/judge.js';
 import type { RunView } from '../../diagnose/rule.js';
 import type { FactorName, Finding, Suspect } from '../../model/finding.js';
 import type { Interim } from '../../probe/interim.js';
+import { hasRedisKeptKeys, isOfTime, standingOf } from './standing.js';
 import { type Witnesses, witnessesIn } from './witnesses.js';
 
 const suspects = ({ culprits }: Finding, factor: FactorName): boolean => culprits.some((one) => one.factor === factor);
+
+const isOutage = (finding: Finding): boolean =>
+  suspects(finding, 'node') && (finding.pattern === 'outages' || finding.pattern === 'stopped');
 
 /** It names a cause and has no alternative. A correlation is only the best fit so far: a later result may name what is behind it. */
 const isDefinite = ({ finding, isCorrelation }: Cause): boolean =>
   isCorrelation !== true && finding.culprits.length > 0 && finding.rivals.length === 0;
 
-/** A cache may lose any entry, so missing ones count against nodes only after the cache itself is judged. */
+/** A cache may lose any entry, so missing ones count against nodes only after the cache itself is judged, or has kept ours. */
 function awaitsCache(finding: Finding, { openChecks }: Witnesses, checks: readonly Check[]): boolean {
   const isOfNodes = suspects(finding, 'everything') || suspects(finding, 'node');
   return isOfNodes && finding.layer === 'cache' && checks.some(({ id, layer }) => layer === 'cache' && openChecks.has(id));
@@ -42,11 +46,14 @@ function supportOf({ finding, cells }: Cause, { ids, strong, late }: Witnesses, 
   return { all: own.length, strong: own.filter((id) => strong.has(id)).length, late: own.filter((id) => late.has(id)).length };
 }
 
+/** For how many milliseconds every look must have had a finding. Lost responses take longest: many causes begin with them. */
+const AFTER_MS = { now: 0, lasts: 500, persists: 2000, never: Number.POSITIVE_INFINITY } as const;
+
 /** A finding of a run that is under way. */
 export interface Candidate {
   readonly finding: Finding;
-  /** `if-it-lasts`: it is certain if it was found a moment ago too. */
-  readonly certain: 'now' | 'if-it-lasts' | 'no';
+  /** It is certain once every look has had it for so many milliseconds. */
+  readonly afterMs: number;
 }
 
 /**
@@ -55,35 +62,46 @@ export interface Candidate {
  *
  * @param now decides which waivers still hold
  */
-export function candidatesIn({ record, verdicts, isIdle }: Interim, checks: readonly Check[], now: Date): readonly Candidate[] {
+export function candidatesIn({ record, verdicts, isIdle, isFlowing }: Interim, checks: readonly Check[], now: Date): readonly Candidate[] {
   const view = judgeRecord(record, checks, contractOf, verdicts);
   const witnesses = witnessesIn(view, verdicts, checks);
-  if (witnesses.ids.size === 0) return [];
-  const silent = once(() => silentIn(view));
   const failed = new Set(view.cells.flatMap(({ id, verdict }) => (verdict.status === 'fail' ? [id] : [])));
-  const certaintyOf = (cause: Cause): Candidate['certain'] => {
+  if (witnesses.ids.size + failed.size === 0) return [];
+  const silent = once(() => silentIn(view));
+  const byWitnesses = (cause: Cause): number => {
     const { finding, cells, restsOn = cells, isGeneral } = cause;
-    if (awaitsCache(finding, witnesses, checks)) return 'no';
+    if (awaitsCache(finding, witnesses, checks)) return AFTER_MS.never;
     const isOpen = finding.checks.some((id) => witnesses.openChecks.has(id));
     const { all, strong, late } = supportOf(cause, witnesses, verdicts);
     const isOfNode = suspects(finding, 'node');
     // The responses that are still to come may name it better; and one failure is no pattern.
-    if ((isGeneral && !isIdle) || (isOfNode && finding.pattern !== undefined && all < 2)) return 'no';
+    if ((isGeneral && !isIdle) || (isOfNode && finding.pattern !== undefined && all < 2)) return AFTER_MS.never;
     const isSilent = finding.culprits.every((suspect) => silent().some((one) => isEqual(one, suspect)));
     // In the first burst of a run any failure looks like an outage, so there its effects are not enough.
-    const isOutage = isOfNode && (finding.pattern === 'outages' || finding.pattern === 'stopped');
-    const isProven = (!isOutage || restsOn.some((id) => witnesses.ids.has(id))) && (isSilent ? all > 0 : strong > late);
+    const isProven = (!isOutage(finding) || restsOn.some((id) => witnesses.ids.has(id))) && (isSilent ? all > 0 : strong > late);
     // Requests under way may show the same elsewhere, or the contrary; open test cases may move a failure of all nodes to a shared component.
-    if (isProven && (isIdle || isSilent) && !(isOpen && suspects(finding, 'everything'))) return 'now';
-    if (finding.severity === 'warning') return 'no';
+    if (isProven && (isIdle || isSilent) && !(isOpen && suspects(finding, 'everything'))) return AFTER_MS.now;
+    if (finding.severity === 'warning') return AFTER_MS.never;
     const hasEnded = all > 0 && late === 0 && !isOpen;
     const isRepeated = all >= 2 && cells.filter((id) => failed.has(id)).length >= 2 && (isProven || !isOfNode);
-    return hasEnded || isRepeated ? 'if-it-lasts' : 'no';
+    return hasEnded || isRepeated ? AFTER_MS.lasts : AFTER_MS.never;
+  };
+  const byStanding = (cause: Cause): number => {
+    if (cause.isGeneral || isOutage(cause.finding)) return AFTER_MS.never;
+    if (awaitsCache(cause.finding, witnesses, checks) && !hasRedisKeptKeys(view, cause)) return AFTER_MS.never;
+    const standing = standingOf(view, cause, verdicts);
+    return standing === undefined ? AFTER_MS.never : { responses: AFTER_MS.lasts, silences: AFTER_MS.persists }[standing];
   };
   const found = diagnoseFully(view, now)
-    .causes.filter(isDefinite)
-    .map((cause) => ({ finding: cause.finding, certain: certaintyOf(cause), isSingle: cause.cells.length === 1 }));
+    .causes.filter((cause) => isDefinite(cause) && (!isFlowing || isOfTime(view, cause)))
+    .map((cause) => ({
+      finding: cause.finding,
+      afterMs: Math.min(byWitnesses(cause), byStanding(cause)),
+      isSingle: cause.cells.length === 1,
+    }));
   // A failure that is not understood yet may turn out to explain a single one beside it.
-  const isUnsettled = found.some(({ finding, certain, isSingle }) => certain === 'no' && !isSingle && finding.severity !== 'warning');
-  return found.map(({ finding, certain, isSingle }) => ({ finding, certain: isSingle && isUnsettled ? 'no' : certain }));
+  const isUnsettled = found.some(
+    ({ finding, afterMs, isSingle }) => afterMs > AFTER_MS.lasts && !isSingle && finding.severity !== 'warning',
+  );
+  return found.map(({ finding, afterMs, isSingle }) => ({ finding, afterMs: isSingle && isUnsettled ? AFTER_MS.never : afterMs }));
 }

@@ -13,8 +13,6 @@ const FREE_MS = 1000;
 const SHARE_OF_RUN = 0.1;
 /** Test cases that wait for the end learn from new responses without ending. */
 const AGAIN_AFTER_MS = 1000;
-/** A finding lasts if looks that are so far apart have it, and all between them. */
-const LASTS_MS = 500;
 
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
@@ -39,14 +37,17 @@ export class EarlyFindings implements InterimReader {
     readonly clock: () => number = () => performance.now(),
   ) {}
 
-  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean): boolean {
+  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, isKeptWaiting = false): boolean {
     if (this.#spentMs > FREE_MS + SHARE_OF_RUN * atMs) return false;
     if (this.#told.size === 0 && atMs >= this.#lastsAtMs) return true;
     const hasMore = results.size > this.#judged;
+    const isTimeAgain = atMs >= this.#lookedAtMs + AGAIN_AFTER_MS;
+    // Slowness is judged by test cases that wait for the end.
+    if (this.#told.size === 0 && isKeptWaiting && isTimeAgain) return true;
     // A failure may also be in a test case that waits for the end. That is rare, so a run without any other looks seldom.
     if (isIdle && hasMore && results.size >= 2 * this.#judged) return true;
     // Once something is said, the rest can wait for a moment that disturbs nothing.
-    const isWanted = this.#told.size === 0 ? hasMore || atMs >= this.#lookedAtMs + AGAIN_AFTER_MS : hasMore && isIdle;
+    const isWanted = this.#told.size === 0 ? hasMore || isTimeAgain : hasMore && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }
 
@@ -75,8 +76,7 @@ export class EarlyFindings implements InterimReader {
     // The run stands still during a look, so that time proves nothing.
     const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? this.#lookedAtMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
-    const certainAtMs = ({ finding, certain }: Candidate): number =>
-      ({ now: 0, 'if-it-lasts': sinceOf(finding) + LASTS_MS, no: Number.POSITIVE_INFINITY })[certain];
+    const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : sinceOf(finding) + afterMs);
     this.#lastsAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > this.#lookedAtMs));
     const findings = candidates.filter((one) => certainAtMs(one) <= this.#lookedAtMs).map(({ finding }) => finding);
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);

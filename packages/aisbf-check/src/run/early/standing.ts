@@ -1,0 +1,44 @@
+import { isWatch } from '../../changes/sources.js';
+import type { Cause } from '../../diagnose/diagnosis.js';
+import { isLate, observationsOf, restsOnTime } from '../../diagnose/observer/time-verdicts.js';
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { Observation } from '../../model/observation.js';
+import type { Interim } from '../../probe/interim.js';
+
+/** The first responses of a component may be its only slow ones. */
+const WARM_AFTER_MS = 2500;
+
+const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
+const isChat = ({ question }: Observation): boolean => question.kind === 'http' && question.chat !== undefined;
+
+/** The test cases that name a cause. */
+function basisOf(view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] {
+  const ids = new Set(restsOn);
+  return view.cells.filter(({ id }) => ids.has(id));
+}
+
+export const isOfTime = (view: RunView, cause: Cause): boolean => basisOf(view, cause).every(restsOnTime);
+
+/**
+ * What a cause stands on, if it accounts for every failure so far and each test case that names it has failed. Of the test cases that have not
+ * ended only those count that timed reads: a late chat needs its repeat, for a provider may start cold.
+ */
+export function standingOf(view: RunView, cause: Cause, ended: Interim['verdicts']): 'responses' | 'silences' | undefined {
+  const explained = new Set(cause.cells);
+  if (view.cells.some((one) => hasFailed(one) && !explained.has(one.id))) return undefined;
+  const isWarm = (view.record.ended?.durationMs ?? 0) >= WARM_AFTER_MS;
+  const timedReads = (one: JudgedCase): boolean => restsOnTime(one) && !observationsOf(one, view.seen).some(isChat);
+  const basis = basisOf(view, cause);
+  if (basis.length === 0 || !basis.every((one) => hasFailed(one) && (ended.has(one.id) || (isWarm && timedReads(one))))) return undefined;
+  return basis.some((one) => restsOnTime(one) && !isLate(one)) ? 'silences' : 'responses';
+}
+
+/** Whether Redis took and kept the canary keys until after the probes that a cause rests on. */
+export function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
+  const look = view.record.observations.findLast(isWatch);
+  const watch = look?.outcome.kind === 'answered' && look.outcome.answer.kind === 'redis' ? look.outcome.answer.watch : undefined;
+  if (look === undefined || watch === undefined) return false;
+  const probes = basisOf(view, cause).flatMap((one) => observationsOf(one, view.seen));
+  const isIntact = watch.canaries.written > 0 && watch.canaries.gone + watch.writes.refused + watch.lost.times === 0;
+  return isIntact && probes.every(({ atMs }) => atMs <= look.atMs);
+}
