@@ -1,3 +1,4 @@
+import { subscribe } from 'node:diagnostics_channel';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
@@ -23,6 +24,16 @@ function growYoungGeneration() {
   setFlagsFromString('--semi-space-growth-factor=1');
 }
 
+/** From so many test cases on, V8's defaults save a quarter of the CPU time for 25 MB. */
+const MANY_CASES = 3000;
+const isNode20 = process.versions.node.startsWith('20.');
+
+function tuneForLargeRun({ cases }) {
+  if (cases < MANY_CASES) return;
+  setFlagsFromString('--semi-space-growth-factor=4');
+  if (isNode20) setFlagsFromString('--interrupt-budget=67584');
+}
+
 // Flags of V8's own, where it is known to have them (Node 20, 22, 24), before anything is done.
 if (Number.parseInt(process.versions.node, 10) <= 24) {
   // undici reads answers with a small program in WebAssembly, and SQLite is a large one. V8 would compile what runs often once more, for speed:
@@ -32,10 +43,11 @@ if (Number.parseInt(process.versions.node, 10) <= 24) {
   growYoungGeneration();
   // V8 would let the rest of its heap grow more before it looks.
   setFlagsFromString('--heap-growing-percent=60');
+  subscribe('aisbf-check:planned', tuneForLargeRun);
 }
 
 // Node 20 compiles a function for speed after a few hundred calls. The run of a usual cluster is over before that pays.
-if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=500000');
+if (isNode20) setFlagsFromString('--interrupt-budget=500000');
 
 /** Whatever was written before is out, or nobody is there to take it. */
 const written = (stream) => new Promise((resolve) => (stream.writable ? stream.write('', () => resolve()) : resolve()));

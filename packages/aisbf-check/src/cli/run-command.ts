@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { ShardOf } from '../probe/shard.js';
 import { createProgress } from '../report/progress.js';
@@ -59,7 +60,11 @@ async function probe({ cluster, checks }: Subject, selected: Selected, options: 
       baseline,
       signal: interrupt.signal,
       timeoutMs,
-      onEvent: progress.event,
+      onEvent(event) {
+        // bin/start.js tunes V8 by it.
+        if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
+        progress.event(event);
+      },
       onFinding: progress.finding,
       onWaiting: progress.waiting,
       first: options.first,

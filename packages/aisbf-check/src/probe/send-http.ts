@@ -143,7 +143,7 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
     const { outcome, thrown, fromMs, toMs, admission } = await sendAdmitted(session, request, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
     const wait = RETRY_AFTER_MS[attempt - 1];
-    if (wait === undefined || !isObserversFault(thrown) || session.signal.aborted) {
+    if (wait === undefined || thrown === undefined || !isObserversFault(thrown) || session.signal.aborted) {
       const result = learn(session, request, outcome, fromMs);
       return {
         outcome,

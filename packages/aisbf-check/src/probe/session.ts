@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
+import { memoize } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Admission, Observation, Outcome } from '../model/observation.js';
@@ -43,7 +44,7 @@ function pathsOf(request: string): RegExp {
  */
 function readWholeIn({ consistency }: Pick<Cluster, 'consistency'>, hasOwnChecks: boolean): (path: string) => boolean {
   const declared = consistency.map(({ request }) => pathsOf(request));
-  return (path) => hasOwnChecks || declared.some((paths) => paths.test(path));
+  return memoize((path: string) => hasOwnChecks || declared.some((paths) => paths.test(path)));
 }
 
 /** A series or a bracket that was ended tells only half of its story, too. */
