@@ -54,6 +54,17 @@ test.each([
   expect(found.length).toBeLessThanOrEqual(3);
 });
 
+test('a slow MySQL is no change of the providers', () => {
+  const found = lines(stored(PLAIN), stored('mysql-slow')).filter((one) => one.includes('responds in'));
+  expect(found).toEqual([expect.stringMatching(/^MySQL responds in/)]);
+});
+
+test('a node that is slow on new connections only is named', () => {
+  const isFresh = (line: string) => line.includes('"to":{"kind":"node","id":"xilokimu"}') && line.includes('"fresh":true');
+  const slowed = textOf(PLAIN).replace(/^.*$/gm, (line) => (isFresh(line) ? line.replace(/"headersMs":\d+/, '"headersMs":2600') : line));
+  expect(lines(stored(PLAIN), stateIn(slowed))).toEqual([expect.stringContaining('xilokimu responds in 2600 ms on a new connection')]);
+});
+
 test('counters, order and times are no change, nor is what a run could not see', () => {
   expect(lines(stored(PLAIN), stored('node-buffers-streams@aisbf-2'))).toEqual([]);
   expect(lines(stored(PLAIN), stored(DOWN))).toEqual(['guwebalo no longer responds']);
