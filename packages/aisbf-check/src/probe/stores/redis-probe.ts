@@ -1,8 +1,10 @@
+import { addAbortListener } from 'node:events';
 import type { Redis } from 'ioredis';
 import type { Cluster, Tls } from '../../cluster-file/cluster.js';
 import type { Outcome, RedisResponse } from '../../model/observation.js';
 import type { RedisRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
+import { withheld } from '../gate.js';
 import { NeedMissing } from '../tokens.js';
 import { countByPrefix } from './count-prefixes.js';
 import { RedisWatch } from './redis-watch.js';
@@ -45,6 +47,7 @@ export class RedisProbe {
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.seen(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
     } catch (thrown) {
+      if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
       return storeUnanswered((await this.#mismatch(url, thrown)) ?? thrown, 'redis.url');
     }
   }
@@ -59,6 +62,8 @@ export class RedisProbe {
     if (this.#watch === undefined) {
       const watch = new RedisWatch(() => this.#connect(url, () => {}), this.cluster.limits.storeTimeoutMs);
       this.#watch = watch;
+      // A Redis that hangs must not hold a run that has ended.
+      using _ending = addAbortListener(this.signal, () => void watch.close());
       try {
         await watch.start();
       } catch (error) {
@@ -138,6 +143,8 @@ export class RedisProbe {
       lazyConnect: true,
       connectTimeout: storeTimeoutMs,
       commandTimeout: storeTimeoutMs,
+      // A Redis that hangs does not close its side, and ioredis would wait two seconds for that.
+      disconnectTimeout: 100,
       enableReadyCheck: false,
       // Neither HELLO nor CLIENT: an account for this tool needs no right that no check uses.
       protocol: 2,
