@@ -12,7 +12,7 @@ export const observationsOf = ({ verdict }: JudgedCase, seen: Responses): readon
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
 /** It got its responses, and failed for when they came. */
-export const isLate = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail' && BY_OUR_CLOCK.includes(verdict.code);
+export const cameLate = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail' && BY_OUR_CLOCK.includes(verdict.code);
 
 /**
  * Whether a test case failed for nothing but time: a late response, a dropped connection, a store that took too long. A status, a refused
@@ -22,7 +22,7 @@ export function restsOnTime(testCase: JudgedCase): boolean {
   const { status, code, data } = testCase.verdict;
   if (code === 'store-unreachable') return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
-  if (isLate(testCase)) return true;
+  if (cameLate(testCase)) return true;
   if (code === 'no-answer') return isLostConnection(String(data['class']));
   return code === 'balancer-failed' && Object.keys(map(testCase, 'statuses')).every(isLostConnection);
 }

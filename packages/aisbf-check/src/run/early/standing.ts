@@ -1,6 +1,6 @@
 import { isWatch } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import { isLate, observationsOf, restsOnTime } from '../../diagnose/observer/time-verdicts.js';
+import { cameLate, observationsOf, restsOnTime } from '../../diagnose/observer/time-verdicts.js';
 import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import type { Observation } from '../../model/observation.js';
 import type { Interim } from '../../probe/interim.js';
@@ -30,7 +30,7 @@ export function standingOf(view: RunView, cause: Cause, ended: Interim['verdicts
   const timedReads = (one: JudgedCase): boolean => restsOnTime(one) && !observationsOf(one, view.seen).some(isChat);
   const basis = basisOf(view, cause);
   if (basis.length === 0 || !basis.every((one) => hasFailed(one) && (ended.has(one.id) || (isWarm && timedReads(one))))) return undefined;
-  return basis.some((one) => restsOnTime(one) && !isLate(one)) ? 'silences' : 'responses';
+  return basis.some((one) => restsOnTime(one) && !cameLate(one)) ? 'silences' : 'responses';
 }
 
 /** Whether Redis took and kept the canary keys until after the probes that a cause rests on. */
