@@ -19,7 +19,7 @@ export interface BedOptions {
   readonly faults: readonly string[];
   readonly sample: number | undefined;
   readonly seed: number;
-  /** Ends each run at its first finding. */
+  /** Runs as `diagnose --first` does. */
   readonly first: boolean;
   /** Also records a green run before each readable fault, and before every second another one. */
   readonly changes: boolean;
@@ -43,7 +43,9 @@ async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }
   const targeted = findFault(fault.id, lab.spec).fault.on(lab, fault.place);
   const nth = [...new Set(Object.values(READABLE).flat())].indexOf(fault.id);
   if (changes && nth >= 0) await recordGreen(lab, (below) => join(folder, below, fileOf(fault)), nth);
-  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first }));
+  await withFaults([targeted], async () =>
+    checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first, impatient: first }),
+  );
 }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;
