@@ -1,8 +1,10 @@
 import { caseId } from '../model/case-id.js';
+import { oncePer } from '../model/once.js';
 import { isBlocked, readsFrom, responsesFallTo, withoutPeers } from './consequences.js';
 import { casesNamed, casesOf, count, failedWith, healthCases, isChat, isUser, nodesOf, odd, passed, text } from './look.js';
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
+import { silentPlaces } from './observer/silent-places.js';
 import type { JudgedCase, RunView } from './rule.js';
 
 /** What shows that a node cannot look up tokens, users and their settings in its database, or waits for a store. */
@@ -66,19 +68,31 @@ export function silentStore(testCase: JudgedCase): string | undefined {
   );
 }
 
+const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
+  new Set(
+    healthCases(view)
+      .filter(passed)
+      .map((testCase) => testCase.cell.node),
+  );
+
+/** The nodes whose failures a shared store can explain: not one that responded to nothing while another is healthy. */
+const dependentNodes = oncePer((view: RunView): ReadonlySet<string | undefined> => {
+  const silent = healthyNodes(view).size === 0 ? undefined : silentPlaces(view.seen);
+  return new Set(nodesOf(view).filter((node) => silent?.has(`node ${node}`) !== true));
+});
+
+const dependentCases = (view: RunView): readonly JudgedCase[] =>
+  view.cells.filter(({ cell: { node } }) => node === undefined || dependentNodes(view).has(node));
+
 /**
  * What comes too late or not at all because nodes wait for a store that keeps silent: anything, where all nodes are late alike (a released
  * node may not even answer for its health meanwhile), else chats of nodes that are healthy.
  */
 export function lateForStore(view: RunView): readonly JudgedCase[] {
-  const late = view.cells.filter((testCase) => isLate(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'));
+  const late = dependentCases(view).filter((testCase) => isLate(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'));
   const nodes = new Set(late.map((testCase) => testCase.cell.node));
-  if (nodesOf(view).every((node) => nodes.has(node))) return late;
-  const healthy = new Set(
-    healthCases(view)
-      .filter(passed)
-      .map((testCase) => testCase.cell.node),
-  );
+  if ([...dependentNodes(view)].every((node) => nodes.has(node))) return late;
+  const healthy = healthyNodes(view);
   return late.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
 }
 
@@ -86,7 +100,7 @@ export function lateForStore(view: RunView): readonly JudgedCase[] {
 export function waitingForStore(view: RunView): readonly JudgedCase[] {
   const late = lateForStore(view);
   return late.some(isChat)
-    ? [...late, ...view.cells.filter((testCase) => isBlocked(testCase) || text(testCase, 'chat') === 'no-answer')]
+    ? [...late, ...dependentCases(view).filter((testCase) => isBlocked(testCase) || text(testCase, 'chat') === 'no-answer')]
     : late;
 }
 
