@@ -49,7 +49,7 @@ const lifetimes = shared(
 function* unlessExpired(ctx: CheckContext, node: string, missing: TestResult<SharedCacheKind>): Judging<TestResult<SharedCacheKind>> {
   const responses = yield* afterAll();
   const [look, chat] = missing.evidence.map((key) => responses.get(key));
-  const others = [...(yield* lifetimes(ctx, undefined)).values()].map(({ left }) => left);
+  const others = [...lifetimesIn(ctx, responses).values()].map(({ left }) => left);
   if (look === undefined || chat === undefined || others.length === 0 || look.atMs - chat.atMs < 1000 * Math.max(...others)) return missing;
   return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missing.evidence, { because: 'expired' });
 }

@@ -67,6 +67,8 @@ export class RedisWatch {
   #lookedMs = 0;
   #before: Readonly<Record<string, string>> | undefined;
   #client: Redis | undefined;
+  /** Ends the pause before the next look. */
+  #wake = new AbortController();
   #working: Promise<void> = Promise.resolve();
 
   /** @param connect a new connection each time */
@@ -83,11 +85,12 @@ export class RedisWatch {
     this.#working = this.#goOn();
   }
 
-  /** Keeps canary keys under these prefixes from now on. */
+  /** Keeps canary keys under these prefixes from now on. They are written at once: before the first chat leaves an entry. */
   keepCanaries(prefixes: readonly string[]): void {
     const under = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
     this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES }, () => under(prefix)));
     [this.#scratch] = prefixes.map(under);
+    if (prefixes.length > 0) this.#wake.abort();
   }
 
   /** What was seen, at the earliest so long after the last time. */
@@ -114,6 +117,7 @@ export class RedisWatch {
   /** Ends it, and deletes the canary keys. */
   async close(): Promise<void> {
     this.#stop.abort();
+    this.#wake.abort();
     this.#ownPauses.stop();
     await this.#working;
     const left = [...this.#canaries, this.#scratch].flatMap((canary) => (canary?.writtenMs === undefined ? [] : canary.key));
@@ -131,7 +135,8 @@ export class RedisWatch {
     const { signal } = this.#stop;
     while (!signal.aborted) {
       const everyMs = Math.min(SLOWEST_EVERY_MS, Math.max(EVERY_MS, this.#age() / LONG_RUN_SHARE));
-      await sleep(everyMs, undefined, { signal }).catch(() => undefined);
+      this.#wake = new AbortController();
+      await sleep(everyMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
       if (signal.aborted) return;
       this.#turn++;
       const [sentMs, kind] = [this.#age(), this.#nextKind()];
