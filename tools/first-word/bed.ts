@@ -19,7 +19,7 @@ export interface BedOptions {
   readonly faults: readonly string[];
   readonly sample: number | undefined;
   readonly seed: number;
-  /** Runs as `diagnose --first` does. */
+  /** Ends each run at its first finding. */
   readonly first: boolean;
   /** Also records a green run before each readable fault, and before every second another one. */
   readonly changes: boolean;
@@ -43,9 +43,7 @@ async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }
   const targeted = findFault(fault.id, lab.spec).fault.on(lab, fault.place);
   const nth = [...new Set(Object.values(READABLE).flat())].indexOf(fault.id);
   if (changes && nth >= 0) await recordGreen(lab, (below) => join(folder, below, fileOf(fault)), nth);
-  await withFaults([targeted], async () =>
-    checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first, impatient: first }),
-  );
+  await withFaults([targeted], async () => checkLab(lab, { ...notingSaid(await keepFault(folder, fault, targeted.expected)), first }));
 }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;

@@ -68,8 +68,6 @@ async function probe({ cluster, checks }: Subject, selected: Selected, options: 
       onFinding: progress.finding,
       onWaiting: progress.waiting,
       first: options.first,
-      // Not `gate --bail`: after a deployment, nodes start cold.
-      impatient: options.first === true && options.bail !== true,
       now: io.now(),
     });
     progress.revise(result.document.findings);

@@ -35,8 +35,6 @@ export interface RunCommandOptions extends ReportOptions {
   readonly vantage?: string;
   readonly shard?: ShardOf;
   readonly first?: boolean | undefined;
-  /** As `first`, by its name in `gate`. */
-  readonly bail?: boolean | undefined;
   readonly plan?: true;
   readonly disambiguate?: boolean;
   /** Milliseconds. */

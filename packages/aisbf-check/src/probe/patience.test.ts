@@ -37,15 +37,6 @@ function patienceAfter({ silences, responses }: { silences: number; responses: r
 }
 
 describe('how long headers are waited for', () => {
-  it('in an impatient run less long, but only for a read at a place that has responded to nothing', () => {
-    const reach = new ReachLedger(4);
-    const patience = new Patience(reach, 5500);
-    expect(patience.headersTimeoutMs(read('/health'))).toBe(5500);
-    expect(patience.headersTimeoutMs(chat(node('a'), 'direct', ['alpha']))).toBeUndefined();
-    told(patience, reach, read('/'), response(3));
-    expect(patience.headersTimeoutMs(read('/health'))).toBeUndefined();
-  });
-
   it('in full until the place was silent once', () => {
     expect(patienceAfter({ silences: 0, responses: [5, 5, 5, 5, 5] }).headersTimeoutMs(read('/health'))).toBeUndefined();
   });

@@ -44,11 +44,7 @@ export class Patience {
   /** Stores that do not respond to us: nodes wait for them in vain, so none needs to be silent first. */
   readonly silentStores = new Set<ReadRequest['kind']>();
 
-  /** @param firstMs how long reads wait at a place that has responded to nothing yet; undefined: the limit of the cluster file */
-  constructor(
-    readonly reach: Pick<ReachLedger, 'wasSilent' | 'silencesOf' | 'hasResponded'>,
-    readonly firstMs?: number,
-  ) {}
+  constructor(readonly reach: Pick<ReachLedger, 'wasSilent' | 'silencesOf'>) {}
 
   record(request: HttpRequest, outcome: Outcome): void {
     if (request.chat !== undefined && outcome.kind === 'unanswered') this.#lostChats.add(destinationName(request.to));
@@ -67,8 +63,7 @@ export class Patience {
   headersTimeoutMs(request: HttpRequest): number | undefined {
     const place = destinationName(request.to);
     const silences = Math.max(this.reach.silencesOf(place), this.silentStores.size > 0 ? 1 : 0);
-    if (silences === 0)
-      return request.chat === undefined && request.effect === 'read' && !this.reach.hasResponded(place) ? this.firstMs : undefined;
+    if (silences === 0) return undefined;
     if ((this.#silencesInRow.get(place) ?? 0) >= OFTEN_SILENT) return this.#limitOfStopped(request);
     const share = silences >= OFTEN_SILENT ? 0.5 : 1;
     if (request.chat === undefined) return this.#limitOfRead(request, share);

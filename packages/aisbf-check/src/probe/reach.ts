@@ -42,10 +42,6 @@ export class ReachLedger {
     if (UNREACHABLE.has(outcome.class) || known.silences >= this.silencesBearable) known.gone ??= outcome;
   }
 
-  hasResponded(place: string): boolean {
-    return this.#places.get(place)?.answered === true;
-  }
-
   /** Whether a request to it had no response in time. */
   wasSilent(place: string): boolean {
     return this.silencesOf(place) > 0;

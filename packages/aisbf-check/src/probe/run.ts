@@ -49,8 +49,6 @@ export interface RunOptions {
   /** Looks at the run in its quiet moments, and may end it. */
   readonly interim?: InterimReader | undefined;
   readonly onWaiting?: OnWaiting | undefined;
-  /** Waits half as long for the first response of a node or the balancer. */
-  readonly impatient?: boolean | undefined;
   /** Asked when all is judged; left out: nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
   /** Start of the run, as its record has it; left out: now. */
@@ -91,10 +89,7 @@ async function drive(
   // Another part of the run, or the same from another place, must not meet the prompts and rows of this one.
   const seed = [given, ...(vantage === undefined ? [] : [vantage]), ...(shard === undefined ? [] : [shard.index])].join('-');
   const hasOwnChecks = checks.some((check) => !allChecks.includes(check));
-  const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], {
-    hasOwnChecks,
-    impatient: options.impatient === true,
-  });
+  const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], hasOwnChecks);
   const listed = checks.map(({ id, version }) => ({ id, version }));
   const started = {
     tool,

@@ -100,7 +100,7 @@ export class Session {
     readonly emit: (event: RunEvent) => void,
     userAgent: string,
     extraSecrets: readonly Secret[],
-    { hasOwnChecks = false, impatient = false } = {},
+    hasOwnChecks = false,
   ) {
     const signal = AbortSignal.any([interruption, this.#early.signal]);
     // Every request that waits for its time listens to it: that is no leak.
@@ -110,7 +110,7 @@ export class Session {
     this.harm = new HarmLedger(cluster.allow.includes('harm'));
     this.budget = new BudgetLedger(cluster.budget);
     this.reach = new ReachLedger(Math.max(3, limits.perNode));
-    this.patience = new Patience(this.reach, impatient ? Math.ceil(limits.headersTimeoutMs / 2) : undefined);
+    this.patience = new Patience(this.reach);
     this.inFlight = new InFlight(this.patience, () => this.now());
     this.capacity = new Capacity(limits.perNode, limits.inAll);
     this.backlog = new Backlog(limits.inAll);

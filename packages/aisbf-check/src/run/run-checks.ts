@@ -86,8 +86,6 @@ export interface RunChecksOptions {
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
   /** Ends the run at the first certain finding that fails it. A shard names no cause, so it runs to its end. */
   readonly first?: boolean | undefined;
-  /** Waits half of `limits.headersTimeoutMs` for the first response of a node or the balancer. For an incident: one that starts cold may fail by it. */
-  readonly impatient?: boolean | undefined;
   /** When it is, for the record and for the expiry dates of waivers. Default: now. */
   readonly now?: Date | undefined;
 }
@@ -194,7 +192,6 @@ async function recordRun(
     ...(selection === undefined ? {} : { selection }),
     onJudged: options.onJudged,
     onWaiting: options.onWaiting,
-    impatient: options.impatient,
     interim: early,
     ...(repeats(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
