@@ -45,7 +45,7 @@ function replayed(view: RunView): Said {
   const reader = new EarlyFindings(allChecks, { now: new Date(view.record.started.at), onFinding }, () => 0);
   for (const moment of view.record.merged === undefined ? momentsOf(view, allChecks) : []) {
     atMs = moment.atMs;
-    if (reader.isDue(moment.verdicts, atMs, moment.isIdle, moment.isKeptWaiting)) reader.read(moment);
+    if (reader.isDue(moment.verdicts, atMs, moment.isIdle, moment.waiting)) reader.read(moment);
   }
   return said;
 }

@@ -8,14 +8,13 @@ import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-i
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import { isFlowing, keepWaiting, Slowness } from '../../packages/aisbf-check/src/probe/in-flight.js';
+import { Slowness, waitingOf } from '../../packages/aisbf-check/src/probe/in-flight.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** What a run knew in a quiet moment. Valid until the next one is taken. */
 export interface Moment extends Interim {
   readonly atMs: number;
-  readonly isKeptWaiting: boolean;
 }
 
 const beginOf = ({ atMs, question }: Observation): number => atMs - ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
@@ -41,19 +40,16 @@ function* quietAfter(
   if (last === undefined || next === undefined || last.round === 0) return;
   // When the run went on, so that the time of a look is included.
   const wentOnMs = Math.min(...later.map(beginOf));
-  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last))
-    return yield { atMs: wentOnMs, isIdle: true, isFlowing: false, isKeptWaiting: false };
+  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return yield { atMs: wentOnMs, isIdle: true };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
   const slowAtMs = ({ question, atMs }: Observation): number => atMs + slowness.slowAfterMs(question);
   for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += EVERY_MS) {
     const sent = sentBy(atMs);
-    if (sent.every((one) => slowAtMs(one) <= atMs + ROUNDING_MS))
-      yield {
-        atMs,
-        isIdle: false,
-        isFlowing: sent.some((one) => isFlowing(one.question, atMs + ROUNDING_MS - one.atMs)),
-        isKeptWaiting: keepWaiting(sent.map(({ question }) => question)),
-      };
+    const waiting = waitingOf(
+      sent.map((one) => [one.question, one.atMs] as const),
+      atMs + ROUNDING_MS,
+    );
+    if (sent.every((one) => slowAtMs(one) <= atMs + ROUNDING_MS)) yield { atMs, isIdle: false, waiting };
   }
 }
 

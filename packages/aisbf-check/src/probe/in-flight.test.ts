@@ -15,14 +15,14 @@ function stateAfter(request: HttpRequest, waitedMs: number, earlierMs: readonly 
   }
   inFlight.begin(request);
   nowMs += waitedMs;
-  return { isQuiet: inFlight.isQuiet, isFlowing: inFlight.isFlowing };
+  return { isQuiet: inFlight.isQuiet, waiting: inFlight.waiting };
 }
 
 test('a read may be disturbed once it has waited long, or if its node was slow last time', () => {
   const read = get(node('a'), '/');
   expect(stateAfter(read, 499).isQuiet).toBe(false);
-  expect(stateAfter(read, 500)).toEqual({ isQuiet: true, isFlowing: false });
-  expect(stateAfter(read, 0, [300])).toEqual({ isQuiet: true, isFlowing: true });
+  expect(stateAfter(read, 500)).toEqual({ isQuiet: true, waiting: 'long' });
+  expect(stateAfter(read, 0, [300])).toEqual({ isQuiet: true, waiting: 'flowing' });
   expect(stateAfter(read, 0, [300, 5]).isQuiet).toBe(false);
   expect(stateAfter(get(node('b'), '/'), 0, [300]).isQuiet).toBe(false);
 });

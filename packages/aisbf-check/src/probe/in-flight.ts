@@ -1,6 +1,7 @@
 import { destinationName } from '../model/key.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../model/probe-request.js';
 import { SLOW_MS } from '../patterns/slowness.js';
+import type { Waiting } from './interim.js';
 import type { Patience } from './patience.js';
 
 /** A request that has waited so long is slow anyway: a short stand-still of this process changes nothing of what it shows. */
@@ -28,11 +29,12 @@ export class Slowness {
   }
 }
 
-/** Whether one of these requests, which are slow, waits for the cluster: the watch of Redis only waits for its time. */
-export const keepWaiting = (requests: readonly ProbeRequest[]): boolean => !requests.every(isWatch);
-
-/** Whether a request has only just been sent: its place is slow, and does not hang. */
-export const isFlowing = (request: ProbeRequest, waitedMs: number): boolean => !isWatch(request) && waitedMs < LONG_WAIT_MS;
+/** What slow requests, with the moments at which they were sent, do to a run. The watch of Redis only waits for its time. */
+export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], nowMs: number): Waiting | undefined {
+  const waitedMs = sent.flatMap(([request, sinceMs]) => (isWatch(request) ? [] : nowMs - sinceMs));
+  if (waitedMs.length === 0) return undefined;
+  return waitedMs.every((ms) => ms >= LONG_WAIT_MS) ? 'long' : 'flowing';
+}
 
 /** Requests that were sent and have no response yet, and which of them keep others waiting for nothing. */
 export class InFlight {
@@ -83,9 +85,8 @@ export class InFlight {
     return true;
   }
 
-  get isFlowing(): boolean {
-    const now = this.now();
-    return [...this.#sinceMs, ...this.#readsSinceMs].some(([request, since]) => isFlowing(request, now - since));
+  get waiting(): Waiting | undefined {
+    return waitingOf([...this.#sinceMs, ...this.#readsSinceMs], this.now());
   }
 
   /** Names of places with a request that waits for longer than responses take. */

@@ -18,7 +18,6 @@ import { Channel } from './channel.js';
 import type { PlannedCase } from './collect.js';
 import { contractRequests, type Decided, decidedEvent, declaredContract, judgesTokens, seenContract } from './decide.js';
 import { wordsOf } from './error-codes.js';
-import { keepWaiting } from './in-flight.js';
 import type { Interim, InterimReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import { type ChooseRepeats, repeatCases } from './repeat.js';
@@ -168,10 +167,10 @@ function onlookerOf(
   const read = (isIdle: boolean): string | undefined => {
     const ended = endOf(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
     const record = { ...events, observations: [...session.seen.all()], ended };
-    return reader.read({ record, verdicts, isIdle, isFlowing: session.inFlight.isFlowing });
+    return reader.read({ record, verdicts, isIdle, waiting: session.inFlight.waiting });
   };
   return {
-    isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, keepWaiting(session.inFlight.waitingFor(0))),
+    isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, session.inFlight.waiting),
     look(isIdle) {
       try {
         const reason = session.observer.aside(() => read(isIdle));

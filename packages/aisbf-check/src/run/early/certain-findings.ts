@@ -26,6 +26,12 @@ function awaitsCache(finding: Finding, { openChecks }: Witnesses, checks: readon
   return isOfNodes && finding.layer === 'cache' && checks.some(({ id, layer }) => layer === 'cache' && openChecks.has(id));
 }
 
+/** A released node stands still while it waits for a store, so its pauses count only after the stores are judged. */
+const awaitsStores = (finding: Finding, { openChecks }: Witnesses, checks: readonly Check[]): boolean =>
+  suspects(finding, 'node') &&
+  finding.pattern === 'pauses' &&
+  checks.some(({ id, layer }) => (layer === 'cache' || layer === 'database') && openChecks.has(id));
+
 /** Components that responded to no probe at all. */
 const silentIn = (view: RunView): readonly Suspect[] =>
   probesBy(view, targetOf)
@@ -61,8 +67,14 @@ export interface Candidate {
  * that wait for the end take part with the responses so far. It knows no finding and no check by name. Pure.
  *
  * @param now decides which waivers still hold
+ * @param onlyOfTime leaves out findings that rest on what was responded
  */
-export function candidatesIn({ record, verdicts, isIdle, isFlowing }: Interim, checks: readonly Check[], now: Date): readonly Candidate[] {
+export function candidatesIn(
+  { record, verdicts, isIdle }: Interim,
+  checks: readonly Check[],
+  now: Date,
+  onlyOfTime: boolean,
+): readonly Candidate[] {
   const view = judgeRecord(record, checks, contractOf, verdicts);
   const witnesses = witnessesIn(view, verdicts, checks);
   const failed = new Set(view.cells.flatMap(({ id, verdict }) => (verdict.status === 'fail' ? [id] : [])));
@@ -87,13 +99,13 @@ export function candidatesIn({ record, verdicts, isIdle, isFlowing }: Interim, c
     return hasEnded || isRepeated ? AFTER_MS.lasts : AFTER_MS.never;
   };
   const byStanding = (cause: Cause): number => {
-    if (cause.isGeneral || isOutage(cause.finding)) return AFTER_MS.never;
+    if (cause.isGeneral || isOutage(cause.finding) || awaitsStores(cause.finding, witnesses, checks)) return AFTER_MS.never;
     if (awaitsCache(cause.finding, witnesses, checks) && !hasRedisKeptKeys(view, cause)) return AFTER_MS.never;
     const standing = standingOf(view, cause, verdicts);
     return standing === undefined ? AFTER_MS.never : { responses: AFTER_MS.lasts, silences: AFTER_MS.persists }[standing];
   };
   const found = diagnoseFully(view, now)
-    .causes.filter((cause) => isDefinite(cause) && (!isFlowing || isOfTime(view, cause)))
+    .causes.filter((cause) => isDefinite(cause) && (!onlyOfTime || isOfTime(view, cause)))
     .map((cause) => ({
       finding: cause.finding,
       afterMs: Math.min(byWitnesses(cause), byStanding(cause)),

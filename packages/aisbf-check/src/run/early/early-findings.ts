@@ -4,15 +4,16 @@ import { applyBaseline } from '../../diagnose/baseline.js';
 import { failsRun } from '../../diagnose/exit-code.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
-import type { Interim, InterimReader } from '../../probe/interim.js';
+import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
-import { type Candidate, candidatesIn } from './certain-findings.js';
+import { candidatesIn } from './certain-findings.js';
+import { Looks } from './looks.js';
+import { WARM_AFTER_MS } from './standing.js';
 
-/** No look begins once all before it took this long and a tenth of the run: the work cannot grow with rounds times test cases. */
-const FREE_MS = 1000;
-const SHARE_OF_RUN = 0.1;
 /** Test cases that wait for the end learn from new responses without ending. */
 const AGAIN_AFTER_MS = 1000;
+/** A healthy cluster may be slow all the time, so looks for slowness become rarer. */
+const LATER_BY = 1.25;
 
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
@@ -21,41 +22,47 @@ export class EarlyFindings implements InterimReader {
   /** Fingerprints of the findings that were certain when it ended the run; undefined: it did not. */
   endedWith: readonly string[] | undefined;
   readonly #told = new Set<string>();
-  /** How many test cases had ended at the last look. */
+  readonly #forFailures: Looks;
+  /** Apart from the others: they must not use up the time of those, and in a burst of probes they show nothing but speed. */
+  readonly #forSlowness: Looks;
+  /** How many test cases had ended at the last look for failures. */
   #judged = 0;
-  #lookedAtMs = 0;
-  #spentMs = 0;
-  /** By fingerprint: since when every look has had it. */
-  #sinceMs: ReadonlyMap<string, number> = new Map();
-  /** When a finding of the last look will have lasted. */
-  #lastsAtMs = Number.POSITIVE_INFINITY;
 
   /** @param clock in milliseconds, to time its own work */
   constructor(
     readonly checks: readonly Check[],
     readonly options: EarlyOptions,
-    readonly clock: () => number = () => performance.now(),
-  ) {}
+    clock: () => number = () => performance.now(),
+  ) {
+    this.#forFailures = new Looks(clock);
+    this.#forSlowness = new Looks(clock);
+  }
 
-  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, isKeptWaiting = false): boolean {
-    if (this.#spentMs > FREE_MS + SHARE_OF_RUN * atMs) return false;
-    if (this.#told.size === 0 && atMs >= this.#lastsAtMs) return true;
+  isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
+    return this.#areFailuresDue(results, atMs, isIdle, waiting) || (waiting !== undefined && this.#isSlownessDue(atMs));
+  }
+
+  #areFailuresDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
+    const looks = this.#forFailures;
+    if (waiting === 'flowing' || !looks.isAffordable(atMs)) return false;
+    if (this.#told.size === 0 && atMs >= looks.lastsAtMs) return true;
     const hasMore = results.size > this.#judged;
-    const isTimeAgain = atMs >= this.#lookedAtMs + AGAIN_AFTER_MS;
-    // Slowness is judged by test cases that wait for the end.
-    if (this.#told.size === 0 && isKeptWaiting && isTimeAgain) return true;
     // A failure may also be in a test case that waits for the end. That is rare, so a run without any other looks seldom.
     if (isIdle && hasMore && results.size >= 2 * this.#judged) return true;
     // Once something is said, the rest can wait for a moment that disturbs nothing.
-    const isWanted = this.#told.size === 0 ? hasMore || isTimeAgain : hasMore && isIdle;
+    const isWanted = this.#told.size === 0 ? hasMore || atMs >= looks.lastMs + AGAIN_AFTER_MS : hasMore && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
+  }
+
+  /** Slowness is judged by test cases that wait for the end, so no failure announces it. */
+  #isSlownessDue(atMs: number): boolean {
+    const looks = this.#forSlowness;
+    const nextMs = Math.max(WARM_AFTER_MS, looks.lastMs + AGAIN_AFTER_MS, LATER_BY * looks.lastMs);
+    return this.#told.size === 0 && looks.isAffordable(atMs) && atMs >= Math.min(nextMs, looks.lastsAtMs);
   }
 
   read(interim: Interim): string | undefined {
     const { onFinding, first, failOn } = this.options;
-    this.#judged = interim.verdicts.size;
-    this.#lookedAtMs = interim.record.ended?.durationMs ?? 0;
-    this.#lastsAtMs = Number.POSITIVE_INFINITY;
     const findings = this.#certainIn(interim);
     for (const finding of findings) {
       if (finding.waived !== null || this.#told.has(fingerprintOf(finding))) continue;
@@ -69,16 +76,12 @@ export class EarlyFindings implements InterimReader {
 
   #certainIn(interim: Interim): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const fromMs = this.clock();
-    const candidates = candidatesIn(interim, this.checks, now);
-    const tookMs = this.clock() - fromMs;
-    this.#spentMs += tookMs;
-    // The run stands still during a look, so that time proves nothing.
-    const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? this.#lookedAtMs + tookMs;
-    this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
-    const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : sinceOf(finding) + afterMs);
-    this.#lastsAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > this.#lookedAtMs));
-    const findings = candidates.filter((one) => certainAtMs(one) <= this.#lookedAtMs).map(({ finding }) => finding);
+    const { record, verdicts, isIdle, waiting } = interim;
+    const atMs = record.ended?.durationMs ?? 0;
+    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
+    if (!isForSlowness) this.#judged = verdicts.size;
+    const looks = isForSlowness ? this.#forSlowness : this.#forFailures;
+    const findings = looks.take(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);
   }
 }

@@ -6,7 +6,7 @@ import type { Observation } from '../../model/observation.js';
 import type { Interim } from '../../probe/interim.js';
 
 /** The first responses of a component may be its only slow ones. */
-const WARM_AFTER_MS = 2500;
+export const WARM_AFTER_MS = 2500;
 
 const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 const isChat = ({ question }: Observation): boolean => question.kind === 'http' && question.chat !== undefined;
