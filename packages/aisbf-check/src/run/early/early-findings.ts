@@ -8,7 +8,7 @@ import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { candidatesIn } from './certain-findings.js';
 import { Looks } from './looks.js';
-import { WARM_AFTER_MS } from './standing.js';
+import { SLOW_FOR_MS } from './standing.js';
 
 /** Test cases that wait for the end learn from new responses without ending. */
 const AGAIN_AFTER_MS = 1000;
@@ -57,7 +57,7 @@ export class EarlyFindings implements InterimReader {
   /** Slowness is judged by test cases that wait for the end, so no failure announces it. */
   #isSlownessDue(atMs: number): boolean {
     const looks = this.#forSlowness;
-    const nextMs = Math.max(WARM_AFTER_MS, looks.lastMs + AGAIN_AFTER_MS, LATER_BY * looks.lastMs);
+    const nextMs = Math.max(SLOW_FOR_MS, looks.lastMs + AGAIN_AFTER_MS, LATER_BY * looks.lastMs);
     return this.#told.size === 0 && looks.isAffordable(atMs) && atMs >= Math.min(nextMs, looks.lastsAtMs);
   }
 

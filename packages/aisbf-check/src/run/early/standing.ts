@@ -5,11 +5,15 @@ import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import type { Observation } from '../../model/observation.js';
 import type { Interim } from '../../probe/interim.js';
 
-/** The first responses of a component may be its only slow ones. */
-export const WARM_AFTER_MS = 2500;
+/** Reads that were all slow show slowness only over so long a time: a healthy node is slow for a moment in a burst of probes. */
+export const SLOW_FOR_MS = 2000;
 
 const hasFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 const isChat = ({ question }: Observation): boolean => question.kind === 'http' && question.chat !== undefined;
+
+const areReadsOverTime = (probes: readonly Observation[]): boolean =>
+  !probes.some(isChat) &&
+  Math.max(...probes.map(({ atMs, durationMs }) => atMs + durationMs)) - Math.min(...probes.map(({ atMs }) => atMs)) >= SLOW_FOR_MS;
 
 /** The test cases that name a cause. */
 function basisOf(view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] {
@@ -26,10 +30,9 @@ export const isOfTime = (view: RunView, cause: Cause): boolean => basisOf(view, 
 export function standingOf(view: RunView, cause: Cause, ended: Interim['verdicts']): 'responses' | 'silences' | undefined {
   const explained = new Set(cause.cells);
   if (view.cells.some((one) => hasFailed(one) && !explained.has(one.id))) return undefined;
-  const isWarm = (view.record.ended?.durationMs ?? 0) >= WARM_AFTER_MS;
-  const timedReads = (one: JudgedCase): boolean => restsOnTime(one) && !observationsOf(one, view.seen).some(isChat);
+  const timedReads = (one: JudgedCase): boolean => restsOnTime(one) && areReadsOverTime(observationsOf(one, view.seen));
   const basis = basisOf(view, cause);
-  if (basis.length === 0 || !basis.every((one) => hasFailed(one) && (ended.has(one.id) || (isWarm && timedReads(one))))) return undefined;
+  if (basis.length === 0 || !basis.every((one) => hasFailed(one) && (ended.has(one.id) || timedReads(one)))) return undefined;
   return basis.some((one) => restsOnTime(one) && !cameLate(one)) ? 'silences' : 'responses';
 }
 
