@@ -8,7 +8,7 @@ import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-i
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import { Slowness, waitingOf } from '../../packages/aisbf-check/src/probe/in-flight.js';
+import { SlowRequests, waitingOf } from '../../packages/aisbf-check/src/probe/in-flight.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
@@ -34,7 +34,7 @@ const EVERY_MS = 500;
 function* quietAfter(
   observations: readonly Observation[],
   count: number,
-  slowness: Slowness,
+  slowRequests: SlowRequests,
 ): Generator<Omit<Moment, 'record' | 'verdicts'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
   if (last === undefined || next === undefined || last.round === 0) return;
@@ -42,7 +42,7 @@ function* quietAfter(
   const wentOnMs = Math.min(...later.map(beginOf));
   if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return yield { atMs: wentOnMs, isIdle: true };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
-  const slowAtMs = ({ question, atMs }: Observation): number => atMs + slowness.slowAfterMs(question);
+  const slowAtMs = ({ question, atMs }: Observation): number => atMs + slowRequests.slowAfterMs(question);
   for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += EVERY_MS) {
     const sent = sentBy(atMs);
     const waiting = waitingOf(
@@ -88,11 +88,11 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
         throw error;
       })
       .filter(({ key }) => !recorded.has(key));
-  const slowness = new Slowness();
+  const slowRequests = new SlowRequests();
   for (const [index, observation] of record.observations.entries()) {
     arrived.set(observation.question.key, observation);
-    if (isSingle(observation)) slowness.ended(observation.question, observation.durationMs);
-    const quiet = [...quietAfter(record.observations, index + 1, slowness)];
+    if (isSingle(observation)) slowRequests.ended(observation.question, observation.durationMs);
+    const quiet = [...quietAfter(record.observations, index + 1, slowRequests)];
     if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSent(request));

@@ -12,7 +12,7 @@ const chatOf = (request: ProbeRequest) => (request.kind === 'http' ? request.cha
 const placeOf = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
 /** Which requests under way are slow anyway, by how long they have waited and by the last response of their place. */
-export class Slowness {
+export class SlowRequests {
   readonly #slowPlaces = new Set<string>();
 
   ended(request: ProbeRequest, tookMs: number): void {
@@ -40,7 +40,7 @@ export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], no
 export class InFlight {
   readonly #sinceMs = new Map<HttpRequest, number>();
   readonly #readsSinceMs = new Map<ReadRequest, number>();
-  readonly #slowness = new Slowness();
+  readonly #slowRequests = new SlowRequests();
 
   constructor(
     readonly patience: Pick<Patience, 'overdueAfterMs'>,
@@ -67,7 +67,7 @@ export class InFlight {
 
   #ended<T extends ProbeRequest>(sent: Map<T, number>, request: T): void {
     const now = this.now();
-    this.#slowness.ended(request, now - (sent.get(request) ?? now));
+    this.#slowRequests.ended(request, now - (sent.get(request) ?? now));
     sent.delete(request);
   }
 
@@ -81,7 +81,7 @@ export class InFlight {
   get isQuiet(): boolean {
     const now = this.now();
     for (const sent of [this.#sinceMs, this.#readsSinceMs])
-      for (const [request, since] of sent) if (now - since < this.#slowness.slowAfterMs(request)) return false;
+      for (const [request, since] of sent) if (now - since < this.#slowRequests.slowAfterMs(request)) return false;
     return true;
   }
 

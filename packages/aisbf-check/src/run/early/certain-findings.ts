@@ -67,7 +67,7 @@ export interface Candidate {
  * that wait for the end take part with the responses so far. It knows no finding and no check by name. Pure.
  *
  * @param now decides which waivers still hold
- * @param onlyOfTime leaves out findings that rest on what was responded
+ * @param onlyOfTime keeps only findings about late or lost responses
  */
 export function candidatesIn(
   { record, verdicts, isIdle }: Interim,

@@ -1,5 +1,6 @@
 import { isWatch } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
+import { casesNamed } from '../../diagnose/look.js';
 import { cameLate, observationsOf, restsOnTime } from '../../diagnose/observer/time-verdicts.js';
 import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import type { Observation } from '../../model/observation.js';
@@ -16,12 +17,9 @@ const areReadsOverTime = (probes: readonly Observation[]): boolean =>
   Math.max(...probes.map(({ atMs, durationMs }) => atMs + durationMs)) - Math.min(...probes.map(({ atMs }) => atMs)) >= SLOW_FOR_MS;
 
 /** The test cases that name a cause. */
-function basisOf(view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] {
-  const ids = new Set(restsOn);
-  return view.cells.filter(({ id }) => ids.has(id));
-}
+const namingCases = (view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] => casesNamed(view, restsOn);
 
-export const isOfTime = (view: RunView, cause: Cause): boolean => basisOf(view, cause).every(restsOnTime);
+export const isOfTime = (view: RunView, cause: Cause): boolean => namingCases(view, cause).every(restsOnTime);
 
 /**
  * What a cause stands on, if it accounts for every failure so far and each test case that names it has failed. Of the test cases that have not
@@ -31,7 +29,7 @@ export function standingOf(view: RunView, cause: Cause, ended: Interim['verdicts
   const explained = new Set(cause.cells);
   if (view.cells.some((one) => hasFailed(one) && !explained.has(one.id))) return undefined;
   const timedReads = (one: JudgedCase): boolean => restsOnTime(one) && areReadsOverTime(observationsOf(one, view.seen));
-  const basis = basisOf(view, cause);
+  const basis = namingCases(view, cause);
   if (basis.length === 0 || !basis.every((one) => hasFailed(one) && (ended.has(one.id) || timedReads(one)))) return undefined;
   return basis.some((one) => restsOnTime(one) && !cameLate(one)) ? 'silences' : 'responses';
 }
@@ -41,7 +39,7 @@ export function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   const look = view.record.observations.findLast(isWatch);
   const watch = look?.outcome.kind === 'answered' && look.outcome.answer.kind === 'redis' ? look.outcome.answer.watch : undefined;
   if (look === undefined || watch === undefined) return false;
-  const probes = basisOf(view, cause).flatMap((one) => observationsOf(one, view.seen));
+  const probes = namingCases(view, cause).flatMap((one) => observationsOf(one, view.seen));
   const isIntact = watch.canaries.written > 0 && watch.canaries.gone + watch.writes.refused + watch.lost.times === 0;
   return isIntact && probes.every(({ atMs }) => atMs <= look.atMs);
 }
