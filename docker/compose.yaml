@@ -1,11 +1,11 @@
 # The lab's cluster by hand: three nodes behind nginx, on one MySQL and one Redis, and a staging node beside them. Nothing is wrong with it.
 #
 #   npm run build && docker compose -f docker/compose.yaml up -d
-#   . docker/by-hand/lab.env && npx aisbf-check diagnose --cluster docker/by-hand/aisbf-check.yaml
+#   . docker/by-hand/lab.env && npx --no-install aisbf-check diagnose --cluster docker/by-hand/aisbf-check.yaml
 #   docker compose -f docker/compose.yaml down -v && rm -r docker/by-hand
 #
 # Images are the lab's, by the same variables. Where no registry is reached: npm run images, then name the stand-ins, e.g.
-#   AISBF_CHECK_IMAGE_MYSQL=aisbf-check/mariadb:10.11.19 (docker image ls aisbf-check/*). The image of the nodes is docker/node/Dockerfile's;
+#   AISBF_CHECK_IMAGE_MYSQL=NAME (docker image ls "aisbf-check/*" lists them). The image of the nodes is docker/node/Dockerfile's;
 # AISBF_CHECK_IMAGE_NODE names another. Where MySQL's image is MariaDB, AISBF_CHECK_DATABASE_PROGRAM=mariadbd.
 # A test compares this file with what the lab itself starts.
 x-restart: &quiet

@@ -31,6 +31,6 @@ await main(() => {
     );
     return 1;
   }
-  process.stdout.write(`\nFound the faulty node: ${sick}. Next: npm test, or: npx aisbf-check lab --help\n`);
+  process.stdout.write(`\nFound the faulty node: ${sick}. Next: npm test, or: npx --no-install aisbf-check lab --help\n`);
   return 0;
 });

@@ -23,14 +23,14 @@ tests:
               suspects: node:n3
             exp_annotations:
               summary: expired 1 day ago (shop)
-              description: "Renew it. To read more: npx aisbf-check explain certificate-expired"
+              description: "Renew it. To read more: npx --no-install aisbf-check explain certificate-expired"
       - eval_time: 30h
         alertname: AisbfFinding
         exp_alerts:
           - exp_labels: *labels
             exp_annotations:
               summary: expired 2 days ago (shop)
-              description: "Renew it. To read more: npx aisbf-check explain certificate-expired"
+              description: "Renew it. To read more: npx --no-install aisbf-check explain certificate-expired"
       - eval_time: 60h
         alertname: AisbfFinding
         exp_alerts: []
@@ -52,7 +52,7 @@ tests:
           - exp_labels: { cluster: shop, finding: cache-responds-late, severity: warning }
             exp_annotations:
               summary: The shared Redis responds late (shop)
-              description: "Look at its load. To read more: npx aisbf-check explain cache-responds-late"
+              description: "Look at its load. To read more: npx --no-install aisbf-check explain cache-responds-late"
 
   - name: an inconclusive run is no passed one
     interval: 1h

@@ -13,7 +13,7 @@ groups:
           description: >-
             {{ with printf "aisbf_check_finding{cluster=%q,finding=%q,suspects=%q}" .Labels.cluster .Labels.finding .Labels.suspects | query
             }}{{ . | first | label "first_check" }}{{ end }}
-            To read more: npx aisbf-check explain {{ .Labels.finding }}
+            To read more: npx --no-install aisbf-check explain {{ .Labels.finding }}
 
       - alert: AisbfFindingWarning
         expr: max without (title, first_check) (aisbf_check_finding{severity="warning"}) == 1

@@ -9,3 +9,10 @@ test('a package that is left to the user to install: the one command that does i
     text: `Failed to load ${missing}: this command needs it, and it is not installed. Please run: npm install --save-dev ${missing}\n`,
   });
 });
+
+test('a missing package of this project is not to be installed by its name', () => {
+  const error = Object.assign(new Error("Cannot find package 'aisbf-check-lab' imported from checks.mjs"), {
+    code: 'ERR_MODULE_NOT_FOUND',
+  });
+  expect(failureOf(error, false).text).toMatch(/Please run: npm run pack in a clone of aisbf-check/);
+});

@@ -29,7 +29,7 @@ const indented = (text: string): string => text.replace(/^```sh\n([\s\S]*?)^```$
 
 /** Command lines in code: `aisbf-check COMMAND ...`, up to what ends a command of a shell. */
 const shown: readonly Shown[] = pages.flatMap((page) =>
-  [...indented(read(page)).matchAll(/(?:^ {4}|`|-- |npx )aisbf-check ([a-z]+)((?: [^`\n|>#;&]*)?)/gm)].map(
+  [...indented(read(page)).matchAll(/(?:^ {4}|`|-- |npx --no-install )aisbf-check ([a-z]+)((?: [^`\n|>#;&]*)?)/gm)].map(
     ([, command = '', rest = '']) => {
       const words = (rest.split(' -- ')[0] ?? '').split(/[\s=]+/).filter((word) => word !== '');
       return { page, command, options: words.filter((word) => /^--[a-z]/.test(word)), words };

@@ -35,7 +35,7 @@ beforeAll(async () => {
   project = await mkdtemp(join(tmpdir(), 'aisbf-check-example-'));
   await cp(join(root, 'examples', 'cluster'), project, { recursive: true });
   const tarballs = await packInto(project);
-  // Its package.json names the published package, and one that makes Allure's pages only.
+  // Its package.json names a package that makes Allure's pages only.
   await execa('npm', ['pkg', 'delete', 'devDependencies'], { cwd: project });
   await install(project, tarballs['aisbf-check'], ...VITEST);
   lab = await startLab({ nodes: 3, engine: 'auto' });

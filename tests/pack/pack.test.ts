@@ -88,9 +88,11 @@ test.each([
   ['lab', 'aisbf-check-lab'],
   ['score', 'aisbf-check-lab'],
   ['history', 'aisbf-check-nightly'],
-])('%s without its packages says the one command that adds them, before any probe', async (command, missing) => {
+])('%s without its packages says how to add them from a clone, before any probe', async (command, missing) => {
   const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', ...command.split(' '));
-  expect(stderr).toMatch(new RegExp(`^Failed to .*not installed\\. Please run: npm install --save-dev ${missing}\\S*$`));
+  expect(stderr).toBe(
+    `Failed to run ${command}: ${missing} is not installed. Please run: npm run pack in a clone of aisbf-check, then the install command that it prints`,
+  );
   expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 70 });
   expect(node.requests).toEqual([]);
 });

@@ -48,5 +48,5 @@ test('without results says what to run', async () => {
   await using place = await aWorkspace();
   const ran = await makePages(place.folder);
   expect(ran.exitCode).not.toBe(0);
-  expect(ran.all).toContain('Please run: npx aisbf-check gate --allure');
+  expect(ran.all).toContain('Please run: npx --no-install aisbf-check gate --allure');
 });

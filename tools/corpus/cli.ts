@@ -116,7 +116,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   }
   const packs = readPacks(corpus);
   if (show !== undefined) {
-    say(`npx aisbf-check judge ${relative(process.cwd(), showRecord(packs, show, join(root, 'reports', 'corpus')))}`);
+    say(`npx --no-install aisbf-check judge ${relative(process.cwd(), showRecord(packs, show, join(root, 'reports', 'corpus')))}`);
     return 0;
   }
   if (add !== undefined) {

@@ -97,7 +97,7 @@ describe('the command', () => {
   test('prints a guide by its name, and says how to install the lab where a command needs it', async () => {
     await using place = await aWorkspace();
     expect((await place.run('explain', 'grants')).stdout).toMatch(/^Grants\n/);
-    expect((await place.run('explain', 'node-on-sqlite')).stdout).toContain('npm install --save-dev aisbf-check-lab');
+    expect((await place.run('explain', 'node-on-sqlite')).stdout).toContain('a package of its own, aisbf-check-lab');
   });
 
   test('--raw prints what is stored', async () => {

@@ -13,7 +13,7 @@ const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-chec
 /** The package as if it were installed; mail that goes nowhere. */
 const SHIMS = {
   'aisbf-check': `#!/bin/sh\nexec "${process.execPath}" "${tool}" "$@"\n`,
-  npx: '#!/bin/sh\nexec "$@"\n',
+  npx: '#!/bin/sh\n[ "$1" = --no-install ] && shift\nexec "$@"\n',
   mail: '#!/bin/sh\ncat > mail.txt\n',
 } as const;
 

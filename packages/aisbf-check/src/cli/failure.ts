@@ -3,6 +3,7 @@ import { CommanderError } from 'commander';
 import { ClusterFileError } from '../cluster-file/problem.js';
 import { terminalText } from '../report/terminal-text.js';
 import { EXIT, UsageError } from './exit-codes.js';
+import { installCommand } from './not-installed.js';
 
 export interface Failure {
   readonly exitCode: number;
@@ -29,7 +30,7 @@ function missingPackage(error: unknown): string | undefined {
 function messageOf(error: unknown): string {
   const missing = missingPackage(error);
   if (missing !== undefined)
-    return `Failed to load ${missing}: this command needs it, and it is not installed. Please run: npm install --save-dev ${missing}`;
+    return `Failed to load ${missing}: this command needs it, and it is not installed. Please run: ${installCommand([missing])}`;
   const message = error instanceof Error ? error.message : String(error);
   if (/^Failed to /.test(message)) return message;
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;

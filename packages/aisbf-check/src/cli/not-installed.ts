@@ -2,6 +2,17 @@ import { createRequire } from 'node:module';
 import { inFull } from '../diagnose/findings/suspect-names.js';
 import { EXIT } from './exit-codes.js';
 
+/** These names are not ours on the public registry, so no message may advise installing them by name. */
+const OWN_PACKAGES: readonly string[] = ['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'];
+
+/** How to install packages, each given as `NAME` or `NAME@VERSION`. */
+export function installCommand(packages: readonly string[]): string {
+  const includesOwn = packages.some((spec) => OWN_PACKAGES.includes(spec.replace(/@.*/, '')));
+  return includesOwn
+    ? 'npm run pack in a clone of aisbf-check, then the install command that it prints'
+    : `npm install --save-dev ${packages.join(' ')}`;
+}
+
 /** Packages that a command needs, and that most others do not, are not installed. */
 export class NotInstalled extends Error {
   override readonly name = 'NotInstalled';
@@ -16,7 +27,7 @@ export class NotInstalled extends Error {
   constructor(command: string, packages: Readonly<Record<string, string>>, beside: Readonly<Record<string, string>> = {}) {
     const names = Object.keys(packages);
     const all = Object.entries({ ...packages, ...beside }).map(([name, version]) => `${name}@${version}`);
-    const install = `npm install --save-dev ${all.join(' ')}`;
+    const install = installCommand(all);
     super(`Failed to run ${command}: ${inFull(names)} ${names.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`);
     this.install = install;
   }

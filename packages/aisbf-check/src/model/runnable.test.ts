@@ -22,11 +22,11 @@ test.each<readonly [string, Partial<Start>, boolean]>([
 });
 
 test.each([
-  ['Next: aisbf-check doctor', 'Next: npx aisbf-check doctor'],
-  ['(`aisbf-check explain grants`)', '(`npx aisbf-check explain grants`)'],
-  ['    aisbf-check lab --fault x -- aisbf-check diagnose', '    npx aisbf-check lab --fault x -- aisbf-check diagnose'],
-  ['\u001b[2mexplain\u001b[22maisbf-check explain x', '\u001b[2mexplain\u001b[22mnpx aisbf-check explain x'],
-  ['Please see aisbf-check --help.', 'Please see npx aisbf-check --help.'],
+  ['Next: aisbf-check doctor', 'Next: npx --no-install aisbf-check doctor'],
+  ['(`aisbf-check explain grants`)', '(`npx --no-install aisbf-check explain grants`)'],
+  ['    aisbf-check lab --fault x -- aisbf-check diagnose', '    npx --no-install aisbf-check lab --fault x -- aisbf-check diagnose'],
+  ['\u001b[2mexplain\u001b[22maisbf-check explain x', '\u001b[2mexplain\u001b[22mnpx --no-install aisbf-check explain x'],
+  ['Please see aisbf-check --help.', 'Please see npx --no-install aisbf-check --help.'],
 ])('%s is shown as it runs, and stays so', (text, shown) => {
   expect(runnableAs(text, npx)).toBe(shown);
   expect(runnableAs(shown, npx)).toBe(shown);
@@ -35,6 +35,7 @@ test.each([
 
 test.each([
   'npx --no-install aisbf-check diagnose',
+  'npx --no-install\n    aisbf-check diagnose',
   'node_modules/.bin/aisbf-check diagnose',
   'aisbf-check 0.1.0 labels the rows',
   'aisbf-check diagnoses clusters',

@@ -48,12 +48,15 @@ const COLOR = '\u001b\\[[\\d;]*m';
  * which has the folder on its PATH. Usage lines are a notation.
  */
 const COMMAND = new RegExp(
-  `(?=aisbf-check )(?<=^|[^\\w./@-]|${COLOR})(?<!npx (?:--?[\\w-]+ )*|-- |Usage: )aisbf-check(?= (?:${COMMANDS.join('|')})(?![\\w-]))`,
+  `(?=aisbf-check )(?<=^|[^\\w./@-]|${COLOR})(?<!npx\\s+(?:--?[\\w-]+\\s+)*|-- |Usage: )aisbf-check(?= (?:${COMMANDS.join('|')})(?![\\w-]))`,
   'gm',
 );
 
+/** A printed command may be pasted where the package is missing. Without the option, npx would install whatever the registry has under our name. */
+const WITH_NPX = 'npx --no-install aisbf-check';
+
 /** The text with every command line of ours as a person can run it who started it that way. */
-export const runnableAs = (text: string, start: Start): string => (needsNpx(start) ? text.replace(COMMAND, 'npx aisbf-check') : text);
+export const runnableAs = (text: string, start: Start): string => (needsNpx(start) ? text.replace(COMMAND, WITH_NPX) : text);
 
 /** The same for this process. Whatever prints, sends or stores a text for people passes it through here, once or more often. */
 export const runnable = (text: string): string =>

@@ -49,7 +49,7 @@ function describe(lab: Lab, files: LabFiles): void {
   say(`balancer   ${lab.cluster.current().entry.url}`);
   for (const node of [...lab.nodes, lab.staging]) say(`${node.spec.name.padEnd(10)} ${node.url}`);
   say(`cluster file      ${files.clusterFile}`);
-  say(`In another terminal:  . ${files.envFile} && npx aisbf-check diagnose`);
+  say(`In another terminal:  . ${files.envFile} && npx --no-install aisbf-check diagnose`);
   say('Ctrl-C ends it.');
 }
 

@@ -62,12 +62,12 @@ function readmeOf({ title, firstCheck }: Finding, { faults, likeness }: Trial, {
 
 A lab that fails as a recorded cluster did: \`${faults.join('` with `')}\`. It has ${likeness.same} of ${likeness.of} failures of the record.
 
-    npx aisbf-check lab --from . -- npx aisbf-check diagnose    # shows it
-    npx aisbf-check lab --from .                                # starts it and keeps it up
-    npx vitest run repro.test.ts                                # green as long as the fault is there
-    docker compose up -d                                        # the same in a container: see compose.yaml
+    npx --no-install aisbf-check lab --from . -- aisbf-check diagnose    # shows it
+    npx --no-install aisbf-check lab --from .                            # starts it and keeps it up
+    npx vitest run repro.test.ts                                         # green as long as the fault is there
+    docker compose up -d                                                 # the same in a container: see compose.yaml
 
-Install \`vitest\`, \`aisbf-check\` and \`aisbf-check-lab\` first. To see a healthy cluster of this shape, remove the fault from \`${LAB_FILE}\`.
+It needs \`vitest\`, and the tarballs of aisbf-check and its lab (\`npm run pack\` in a clone). To see a healthy cluster of this shape, remove the fault from \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
 ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.join('; ')}.\n`}`;

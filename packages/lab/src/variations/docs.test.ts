@@ -15,7 +15,7 @@ A variation is a legitimate difference of a healthy cluster, the counterpart of 
 nothing, or the one warning that is named here. [The score](lab.md#the-score-of-variations) tests that, alone and beside faults.
 
     npm run setup -- --variations
-    npx aisbf-check lab --variation api-only -- diagnose
+    npx --no-install aisbf-check lab --variation api-only -- diagnose
 
 The setup runs in a clone, as root. It unpacks Debian's nginx, HAProxy, Apache, Caddy and Varnish into the cache folder, and installs no service. With
 \`micromamba\` it adds Traefik, MySQL, Valkey and Redis 8 from conda-forge. Without the setup, the lab takes balancers from the \`PATH\`. Variations need the

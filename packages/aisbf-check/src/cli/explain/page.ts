@@ -2,7 +2,7 @@
 export const NO_SYMPTOM = 'none of the four';
 
 /** Stands below each command that starts a lab. */
-export const LAB_NEEDED = 'The lab is a package of its own: `npm install --save-dev aisbf-check-lab`.';
+export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see `aisbf-check explain install`.';
 
 export interface Page {
   readonly id: string;
