@@ -36,7 +36,7 @@ function ownOf(model: ModelRef): ModelRef | undefined {
 /**
  * The ways of {@link chatTarget}, and for users those that depend on what only the node's database knows: whether the user is an
  * administrator, who reaches what is global, and whether the id is one of the user's own.
- * @param fails whether the release is known to answer 500 to that kind
+ * @param fails whether the release is known to return 500 for that kind; such a way is tried only if the route names it
  */
 export function chatWays(
   model: ModelRef,
@@ -46,7 +46,7 @@ export function chatWays(
 ): readonly ChatTarget[] {
   if (identity.kind === 'global' || identity.username === undefined || isUsers(model)) {
     const only = chatTarget(model, identity, separator);
-    return only === undefined || fails(model) ? [] : [only];
+    return only === undefined ? [] : [only];
   }
   const own = ownOf(model);
   const likeliest = identity.role === 'user' ? [own, model] : [model, own];

@@ -86,8 +86,9 @@ describe('the released contract', () => {
   });
 
   it('streams to no provider that a stream harms', () => {
-    expect(released.streamable('kilo')).toBe(true);
-    for (const type of ['ollama', 'openai', 'coderai', 'never-heard-of']) expect(released.streamable(type)).toBe(false);
+    for (const type of ['kilo', 'google', 'openai', 'coderai']) expect(released.streamable(type)).toBe(true);
+    // A provider of unknown type may be an Ollama provider.
+    for (const type of ['ollama', '']) expect(released.streamable(type)).toBe(false);
     expect(contractFor('playbook').streamable('ollama')).toBe(true);
   });
 });

@@ -43,6 +43,8 @@ export interface ChatMeaning {
   readonly reachedProvider: boolean;
   readonly detail: string;
   readonly refusal?: Refusal;
+  /** The completion is well-formed but has no text, no tool call and no reason for that. The node counts it as a success. */
+  readonly isEmpty?: true;
   /** A rotation's first choice failed and another member answered, as far as the answer says so. */
   readonly failedOver?: true;
   /** The provider that served, as far as the answer tells. */
@@ -128,7 +130,7 @@ export interface Contract {
   chatTarget(model: ModelRef, identity: Identity): ChatTarget | undefined;
   /**
    * Every way in which `identity` may reach `model`, the likeliest first: which of them a node takes depends on rows of its database (the
-   * user's role, rotations of the user's own), so they are tried. None that this release is known to fail. Empty: the grammar has none.
+   * user's role, rotations of the user's own), so they are tried. Empty: the grammar has none.
    */
   chatWays(model: ModelRef, identity: Identity): readonly ChatTarget[];
   /** Whether this release is known to answer that kind of route (user rotations answer 500 as shipped). */

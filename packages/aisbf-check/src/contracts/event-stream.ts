@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { parseJson } from '../model/json-text.js';
 import { chunkSchema } from './schemas.js';
+import { isUseful, textOf } from './useful-completion.js';
 
 /** A streamed completion, put together again. */
 export interface StreamView {
@@ -14,10 +15,12 @@ export interface StreamView {
   readonly closed: boolean;
   /** `data: [DONE]` came. */
   readonly terminated: boolean;
-  /** Something came after the last chunk or after the terminator. */
+  /** A chunk came after the terminator, or text after the last chunk. Some providers repeat the finish reason, which is no defect. */
   readonly wentOn: boolean;
-  /** Chunks that are of one completion: their ids, a failover's banner left out. */
+  /** The ids of the chunks in their order, without immediate repeats and without a failover's banner. */
   readonly ids: readonly string[];
+  /** A chunk had text, a tool call, or a stated reason for having neither. */
+  readonly isUseful: boolean;
   readonly chunks: number;
   readonly text: string;
   readonly id?: string;
@@ -30,7 +33,16 @@ const banner = z.looseObject({ provider: z.string().min(1) });
 
 /** Reads the `data:` lines of a `text/event-stream` (docs/internals/aisbf 1.6, streaming). */
 export function readStream(body: string): StreamView {
-  let view: StreamView = { finished: false, closed: false, terminated: false, wentOn: false, ids: [], chunks: 0, text: '' };
+  let view: StreamView = {
+    finished: false,
+    closed: false,
+    terminated: false,
+    wentOn: false,
+    ids: [],
+    isUseful: false,
+    chunks: 0,
+    text: '',
+  };
   for (const line of body.split(/\r?\n/)) {
     if (!line.startsWith('data:')) continue;
     const data = line.slice('data:'.length).trim();
@@ -51,21 +63,24 @@ function withLine(view: StreamView, data: string): StreamView {
   if (!chunk.success) return { ...view, malformed: view.malformed ?? data.slice(0, 200) };
   const provider = banner.safeParse(json);
   const choice = chunk.data.choices[0];
-  const content = choice?.delta?.content ?? '';
-  const { id } = chunk.data;
+  const content = textOf(choice?.delta?.content);
+  const id = chunk.data.id ?? '';
+  const totalTokens = chunk.data.usage?.total_tokens;
   const closes = (choice?.finish_reason ?? '') !== '';
   const isBanner = id.startsWith('failover-');
+  const isNewId = !isBanner && id !== '' && id !== view.ids.at(-1);
   return {
     ...view,
     closed: view.closed || closes,
-    wentOn: view.wentOn || view.terminated || (view.closed && (content !== '' || closes)),
-    ids: isBanner || id === '' || view.ids.includes(id) ? view.ids : [...view.ids, id],
+    wentOn: view.wentOn || view.terminated || (view.closed && content !== '' && (isNewId || !closes)),
+    ids: isNewId ? [...view.ids, id] : view.ids,
+    isUseful: view.isUseful || (!isBanner && isUseful(choice?.delta ?? {}, choice?.finish_reason, chunk.data.usage)),
     chunks: view.chunks + 1,
     text: view.text + content,
     finished: view.finished || closes,
     ...(id === '' || (view.id !== undefined && !view.id.startsWith('failover-')) ? {} : { id }),
     ...(provider.success && { provider: provider.data.provider }),
-    ...(chunk.data.usage && { totalTokens: chunk.data.usage.total_tokens }),
+    ...(typeof totalTokens === 'number' && { totalTokens }),
   };
 }
 
@@ -73,17 +88,18 @@ function withLine(view: StreamView, data: string): StreamView {
 export type StreamDefect = 'broken-line' | 'several-completions' | 'goes-on-after-its-end' | 'no-last-chunk' | 'no-terminator';
 
 /**
- * Defects of a completed stream. `cut`: the release ends streams of that provider early, so neither the last chunk nor the terminator
- * can be expected of it (docs/internals/aisbf 12.B 10).
+ * Lists the defects of a stream. As for the official OpenAI SDK, a finish reason or `[DONE]` ends a stream, and each chunk may have its own id.
+ *
+ * @param mayEndEarly the release drops the last chunk and `[DONE]` from the streams of this provider (docs/internals/aisbf 12.B 10)
  */
-export function streamDefects(body: string, cut: boolean): readonly StreamDefect[] {
+export function streamDefects(body: string, mayEndEarly: boolean): readonly StreamDefect[] {
   const view = readStream(body);
+  const idsAlternate = new Set(view.ids).size < view.ids.length;
   return [
     ...(view.malformed === undefined ? [] : (['broken-line'] as const)),
-    ...(view.ids.length > 1 ? (['several-completions'] as const) : []),
+    ...(idsAlternate ? (['several-completions'] as const) : []),
     ...(view.wentOn ? (['goes-on-after-its-end'] as const) : []),
-    ...(view.closed || cut ? [] : (['no-last-chunk'] as const)),
-    ...(view.terminated || cut ? [] : (['no-terminator'] as const)),
+    ...(view.finished || mayEndEarly ? [] : (['no-last-chunk', 'no-terminator'] as const)),
   ];
 }
 

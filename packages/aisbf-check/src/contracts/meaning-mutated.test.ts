@@ -13,15 +13,14 @@ describe('a completion with one judged field changed is none', () => {
 
   it.each(completions)('%s', (_, one) => {
     const changes: readonly (readonly [readonly (string | number)[], unknown])[] = [
-      [['id'], ''],
-      [['id'], undefined],
-      [['object'], 'chat.completion.chunk'],
+      [['id'], 7],
+      [['object'], 7],
       [['created'], 'today'],
-      [['model'], null],
+      [['model'], 7],
       [['choices'], []],
       [['choices'], undefined],
       [['choices', 0, 'message'], undefined],
-      [['choices', 0, 'message', 'content'], null],
+      [['choices', 0, 'message', 'content'], 7],
       [['choices', 0, 'message', 'content'], ['s1']],
       [['choices', 0, 'message', 'role'], 'user'],
       [['usage', 'total_tokens'], '8'],
@@ -53,11 +52,71 @@ describe('a completion without text', () => {
     expect(contract.meaningOf(jsonView(200, withChoice(message, reason)))).toMatchObject({ code: 'completed', text: '' });
   });
 
+  it.each<[string, object]>([
+    ['null', {}],
+    ['empty', { content: '' }],
+    ['white space', { content: '\n' }],
+    ['an empty list', { content: [], tool_calls: [], refusal: null, reasoning_content: '' }],
+  ])('whose content is %s, for no stated reason, is empty', (_, message) => {
+    expect(contract.meaningOf(jsonView(200, withChoice(message)))).toMatchObject({ code: 'upstream-garbled', isEmpty: true });
+  });
+
+  it.each([
+    ['all tokens that it may use', { completion_tokens: 64 }],
+    ['tokens for reasoning', { completion_tokens: 9, completion_tokens_details: { reasoning_tokens: 9 } }],
+  ])('that used %s is one', (_, usage) => {
+    expect(contract.meaningOf(jsonView(200, mutated(withChoice({}), ['usage'], usage))).code).toBe('completed');
+  });
+
   it.each([
     ['is not counted', undefined],
     ['is counted in fractions', { prompt_tokens: 1.5, completion_tokens: 2, total_tokens: 3.5 }],
   ])('and whose usage %s', (_, usage) => {
     expect(contract.meaningOf(jsonView(200, mutated(response.json, ['usage'], usage))).code).toBe('completed');
+  });
+});
+
+describe('a completion of a real provider', () => {
+  const { response } = recorded('chat-direct', 'kilo');
+  const stream = (...chunks: readonly object[]) => ({
+    ...jsonView(200, undefined),
+    contentType: 'text/event-stream',
+    body: chunks.map((chunk) => `data: ${JSON.stringify(chunk)}\n\n`).join(''),
+  });
+  const chunk = (content: unknown, reason: string | null, more: object = {}) => ({
+    id: 'c-1',
+    object: 'chat.completion.chunk',
+    created: 1,
+    choices: [{ delta: { content }, finish_reason: reason }],
+    ...more,
+  });
+  const parts = [
+    { type: 'thinking', thinking: [{ type: 'text', text: 'One word.' }] },
+    { type: 'text', text: 'ok' },
+  ];
+
+  it('may have a list of parts as its content, of which the texts count', () => {
+    const completion = mutated(response.json, ['choices', 0, 'message', 'content'], parts);
+    expect(contract.meaningOf(jsonView(200, completion))).toMatchObject({ code: 'completed', text: 'ok' });
+  });
+
+  it.each(['id', 'object', 'created', 'model'])('may have no %s', (field) => {
+    expect(contract.meaningOf(jsonView(200, mutated(response.json, [field], null))).code).toBe('completed');
+  });
+
+  it.each([
+    ['has chunks named chat.completion', [chunk('ok', 'stop', { object: 'chat.completion' })]],
+    ['has a finish reason and no [DONE]', [chunk('ok', null), chunk('', 'stop')]],
+    ['has parts as its content', [chunk(parts, 'stop')]],
+    ['gives each chunk its own id', [chunk('o', null), chunk('k', null, { id: 'c-2' }), chunk('', 'stop', { id: 'c-3' })]],
+    ['repeats its finish reason', [chunk('o', 'stop'), chunk('k', 'stop'), chunk('', 'stop')]],
+  ])('may be a stream that %s', (_, chunks) => {
+    expect(contract.meaningOf(stream(...chunks))).toMatchObject({ code: 'completed', text: 'ok' });
+    expect(contract.streamDefects(stream(...chunks).body, 'kilo')).toEqual([]);
+  });
+
+  it('is empty as a stream without text', () => {
+    expect(contract.meaningOf(stream(chunk('', null), chunk('', 'stop')))).toMatchObject({ code: 'upstream-garbled', isEmpty: true });
   });
 });
 
@@ -97,7 +156,7 @@ describe('streams', () => {
     ['without its end', (body: string) => body.replace('data: [DONE]', '').replace('"finish_reason": "stop"', '"finish_reason": null')],
     ['empty', () => ''],
     ['with a line that is not JSON', (body: string) => body.replace('data: {', 'data: {{')],
-    ['with chunks that are none', (body: string) => body.replaceAll('chat.completion.chunk', 'chunk')],
+    ['with chunks that are none', (body: string) => body.replaceAll('"choices"', '"options"')],
     ['of an HTML page', () => '<html></html>'],
   ])('are garbage %s', (_, change) => {
     expect(withBody(change).code).toBe('garbage');

@@ -14,6 +14,7 @@ import {
   validationErrorSchema,
 } from './schemas.js';
 import { failedOver, servedBy } from './served-by.js';
+import { isUseful, textOf } from './useful-completion.js';
 
 /** What a chat was sent to; a node's own fault before any upstream can only be told from it. */
 export type ChatRouting = 'direct' | 'rotation' | 'autoselect';
@@ -24,6 +25,11 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
   detail,
   ...more,
 });
+
+const completion = (hasUse: boolean, more: Partial<ChatMeaning>): ChatMeaning =>
+  hasUse
+    ? meaning('completed', true, 'completed', more)
+    : meaning('upstream-garbled', true, 'the completion has no text, no tool call and no reason for that', { ...more, isEmpty: true });
 
 /** What the words of a node mean, whatever the chat was sent to. Many test cases look at the same answer. */
 const meaningByWords = oncePer((response: ResponseView): ChatMeaning | undefined =>
@@ -56,13 +62,15 @@ function meaningOfMadeUp(response: ResponseView): ChatMeaning | undefined {
     return meaning('garbage', true, response.json === undefined ? 'the body is not JSON' : `the body is not a completion${where}`);
   }
   const provider = servedBy(response.json);
-  const total = chat.data.usage?.total_tokens;
-  return meaning('completed', true, 'completed', {
-    completionId: chat.data.id,
-    text: chat.data.choices[0]?.message.content ?? '',
+  const { id, choices, usage } = chat.data;
+  const total = usage?.total_tokens;
+  const hasUse = choices.some((choice) => isUseful(choice.message, choice.finish_reason, usage));
+  return completion(hasUse, {
+    ...(id && { completionId: id }),
+    text: textOf(choices[0]?.message.content),
     ...(provider !== undefined && { servedBy: provider }),
     ...(failedOver(response.json) && { failedOver: true as const }),
-    ...(total !== undefined && { totalTokens: total }),
+    ...(typeof total === 'number' && { totalTokens: total }),
   });
 }
 
@@ -124,7 +132,8 @@ function meaningOfForeign(response: ResponseView, sent: ChatRouting | undefined)
   return meaning('garbage', status >= 500, `status ${status} with a body that is not from AISBF`);
 }
 
-function meaningOfStream(response: ResponseView): ChatMeaning {
+/** @param mayEndEarly the release drops the end of this provider's streams, so a stream without an end is complete */
+export function meaningOfStream(response: ResponseView, mayEndEarly = false): ChatMeaning {
   const stream = readStream(response.body);
   const more = { text: stream.text, ...(stream.id !== undefined && { completionId: stream.id }) };
   if (stream.error !== undefined) {
@@ -140,8 +149,9 @@ function meaningOfStream(response: ResponseView): ChatMeaning {
   if (response.status !== 200) return meaning('garbage', true, `a stream with status ${response.status}`);
   if (stream.malformed !== undefined) return meaning('garbage', true, 'a line of the stream is not a valid chunk', more);
   if (stream.chunks === 0) return meaning('garbage', true, 'the stream is empty');
-  if (!stream.finished) return meaning('garbage', true, 'the stream stopped before its end', more);
-  return meaning('completed', true, 'completed', {
+  if (!stream.finished && !mayEndEarly) return meaning('garbage', true, 'the stream stopped before its end', more);
+  // The reason for a missing text would have been in the chunk that the release drops.
+  return completion(stream.isUseful || !stream.finished, {
     ...more,
     ...(stream.provider !== undefined && { servedBy: stream.provider, failedOver: true as const }),
     ...(stream.totalTokens !== undefined && { totalTokens: stream.totalTokens }),

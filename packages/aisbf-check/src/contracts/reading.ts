@@ -4,7 +4,7 @@ import type { Refusal } from '../model/refusal.js';
 import { type Author, authorOfFailure, authorOfHttp, isFromGateway } from './author.js';
 import type { ChatMeaning } from './contract.js';
 import { responseView } from './http-response.js';
-import { meaningOf } from './meaning.js';
+import { meaningOf, meaningOfStream } from './meaning.js';
 import { refusalOf } from './refusals.js';
 import { wordsIn } from './response-words.js';
 import { mysqlErrorNumberIn } from './store-errors.js';
@@ -61,7 +61,9 @@ class HttpReading implements ResponseReading {
   }
 
   get meaning(): ChatMeaning {
-    return meaningOf(responseView(this.#http));
+    const response = responseView(this.#http);
+    const mayEndEarly = this.#request.kind === 'http' && this.#request.chat?.mayEndEarly === true && this.#http.incomplete !== true;
+    return mayEndEarly && response.contentType.startsWith('text/event-stream') ? meaningOfStream(response, true) : meaningOf(response);
   }
 }
 

@@ -10,6 +10,7 @@ import { playbookColumns, playbookInventory, releasedColumns, releasedInventory 
 import { autoselectsOf, modelIdsOf, providersOf, rotationsOf } from './listings.js';
 import { meaningOf } from './meaning.js';
 import { parseModel } from './model-grammar.js';
+import { isHarmedByStreams, mayEndStreamsEarly } from './provider-types.js';
 import { AS_DESIGNED, HEALTH_OPEN, quirksOf } from './quirks.js';
 import { refusalOf } from './refusals.js';
 import { chatSchema, judgedSchemas } from './schemas.js';
@@ -68,8 +69,8 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     autoselectsOf,
     providersOf,
     modelIdsOf,
-    streamable: (type) => type === 'kilo' || !(quirks.has('sdk-streams-cut') || quirks.has('ollama-streams-harm')),
-    streamDefects: (body, type) => streamDefects(body, quirks.has('sdk-streams-cut') && type !== 'kilo'),
+    streamable: (type) => !isHarmedByStreams({ quirks }, type),
+    streamDefects: (body, type) => streamDefects(body, mayEndStreamsEarly({ quirks }, type)),
   };
 }
 

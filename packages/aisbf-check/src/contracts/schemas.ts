@@ -48,53 +48,47 @@ export const autoselectsSchema = z.record(
 
 const amount = z.number().nonnegative();
 
-/** Some providers count in fractions. */
-export const usageSchema = z.looseObject({ prompt_tokens: amount, completion_tokens: amount, total_tokens: amount });
+/** Some providers count in fractions, and some leave a count out. */
+export const usageSchema = z.looseObject({
+  prompt_tokens: amount.nullish(),
+  completion_tokens: amount.nullish(),
+  total_tokens: amount.nullish(),
+});
 
-/** What a message may hold in place of text: calls of tools, a refusal, or the thoughts of a reasoning model. */
-const INSTEAD_OF_TEXT = ['tool_calls', 'function_call', 'refusal', 'reasoning_content', 'reasoning', 'audio'] as const;
-/** Reasons to end before there is any text. */
-const ENDS_WITHOUT_TEXT: readonly string[] = ['length', 'max_tokens', 'content_filter'];
+/** The content of a message is a text, or a list of parts as Mistral's reasoning models send it. */
+const contentSchema = z.union([z.string(), z.array(z.looseObject({ type: z.string().nullish(), text: z.unknown().optional() }))]).nullish();
 
-const completionChoice = z
-  .looseObject({
-    index: whole.nullish(),
-    message: z.looseObject({ role: z.literal('assistant'), content: z.string().nullish() }),
-    finish_reason: z.string().nullish(),
-  })
-  .refine(
-    ({ message, finish_reason: reason }) =>
-      typeof message.content === 'string' ||
-      INSTEAD_OF_TEXT.some((key) => message[key] !== undefined && message[key] !== null) ||
-      ENDS_WITHOUT_TEXT.includes(reason ?? ''),
-    'a message without text, and nothing in its place',
-  );
+export type Content = z.output<typeof contentSchema>;
+
+const completionChoice = z.looseObject({
+  index: whole.nullish(),
+  message: z.looseObject({ role: z.literal('assistant').nullish(), content: contentSchema }),
+  finish_reason: z.string().nullish(),
+});
 
 /**
- * A whole completion, as the API of OpenAI describes it ("The chat completion object") and providers that speak it fill it in. A failure dressed as
- * one (`aisbf_error`) is none.
+ * A whole completion. The official OpenAI SDK does not validate responses and providers leave fields out, so only `choices` is required.
+ * A failure that AISBF formats as a completion (`aisbf_error`) does not match.
  */
 export const chatSchema = z.looseObject({
-  id: name,
-  object: z.literal('chat.completion'),
-  created: amount,
-  model: z.string(),
+  id: z.string().nullish(),
+  object: z.string().nullish(),
+  created: amount.nullish(),
+  model: z.string().nullish(),
   choices: z.array(completionChoice).min(1),
   usage: usageSchema.nullish(),
   aisbf_error: z.literal(false).optional(),
 });
 
-/** One `data:` line of a streamed completion. What Azure OpenAI adds about its content filter has neither id nor object, and may have no delta. */
+/**
+ * One `data:` line of a streamed completion. Perplexity names its chunks `chat.completion`, and the chunks of Azure OpenAI's content filter
+ * have an empty id and may have no delta.
+ */
 export const chunkSchema = z.looseObject({
-  id: z.string(),
-  object: z.enum(['chat.completion.chunk', '']),
-  created: amount,
-  choices: z.array(
-    z.looseObject({
-      delta: z.looseObject({ content: z.string().nullish() }).nullish(),
-      finish_reason: z.string().nullish(),
-    }),
-  ),
+  id: z.string().nullish(),
+  object: z.string().nullish(),
+  created: amount.nullish(),
+  choices: z.array(z.looseObject({ delta: z.looseObject({ content: contentSchema }).nullish(), finish_reason: z.string().nullish() })),
   usage: usageSchema.nullish(),
 });
 

@@ -48,6 +48,8 @@ export interface ChatHarm {
   readonly confirms?: string;
   /** One failed stream is a cooldown at once, so it needs a provider that has completed there. */
   readonly stream?: true;
+  /** The release drops the last chunk and `[DONE]` from the streams of a provider that this chat may reach. */
+  readonly mayEndEarly?: true;
   /** Sent at the same moment as all others that are to be sent at once, and beside nothing else. */
   readonly atOnce?: true;
   /** Tells it apart from others that differ in their prompts only; the same in all shards of a run, whose prompts differ. */

@@ -36,7 +36,8 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
   if (status === undefined) return undefined;
   return {
     kind: 'meaning',
-    code: meant.code,
+    // A node counts an empty completion as a success, so further chats cannot start a cooldown.
+    code: meant.isEmpty === true ? 'completed' : meant.code,
     reachedProvider: meant.reachedProvider,
     status,
     ...(late ? { late } : {}),

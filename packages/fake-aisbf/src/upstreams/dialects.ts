@@ -49,3 +49,9 @@ export function textIn(dialect: Dialect, text: Said['text']): string {
   if (dialect === 'empty') return '';
   return dialect === 'think-tags' ? `${THOUGHT}${text}` : text;
 }
+
+/** A model that reasons without showing it has no text because it used all the tokens that a short chat allows. */
+const HIDDEN_REASONING_TOKENS = 64;
+
+export const usageIn = (dialect: Dialect, usage: Said['usage']): Said['usage'] =>
+  dialect === 'empty' ? { ...usage, completion: Math.max(usage.completion, HIDDEN_REASONING_TOKENS) } : usage;

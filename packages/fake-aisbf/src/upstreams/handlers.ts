@@ -1,5 +1,5 @@
 import { getResponse, HttpResponse, http, type RequestHandler } from 'msw';
-import { protocolIn, textIn } from './dialects.js';
+import { protocolIn, textIn, usageIn } from './dialects.js';
 import { firstChoice, readCompletion, toldToSay } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { inPieces, type Protocol, type Said } from './response.js';
@@ -42,7 +42,7 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
     number,
     model,
     text: textIn(dialect, textFor(state, number, model, text)),
-    usage: usageOf(state),
+    usage: usageIn(dialect, usageOf(state)),
   };
   const { kind } = state.behaviour;
   if (kind === 'broken-json') return broken(stream, protocol);
