@@ -16,6 +16,7 @@ import {
   text,
 } from './leaves.js';
 import { notifySchema } from './notify-schema.js';
+import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import type { ValueSources } from './value-sources.js';
 
 /** Prefixes that released nodes use where nothing is configured (docs/internals/aisbf 5.1). */
@@ -34,10 +35,13 @@ const limit = (value: number) => positive.default(value);
 
 const limits = z.strictObject({
   connectTimeoutMs: limit(3_000),
-  // AISBF gives up on its database after 10 s, and only then says so: a limit of 10 s would win that race half of the time.
-  headersTimeoutMs: limit(11_000),
-  bodyTimeoutMs: limit(15_000),
-  requestTimeoutMs: limit(20_000).describe('Total time of one request, connection to last byte.'),
+  headersTimeoutMs: limit(DEFAULT_TIMEOUTS_MS.headersTimeoutMs).describe(
+    'Time to the response headers. Applies to chats only if you set it.',
+  ),
+  bodyTimeoutMs: limit(DEFAULT_TIMEOUTS_MS.bodyTimeoutMs).describe('Longest pause within a body. Applies to chats only if you set it.'),
+  requestTimeoutMs: limit(DEFAULT_TIMEOUTS_MS.requestTimeoutMs).describe(
+    'Total time of one request, connection to last byte. Applies to chats only if you set it.',
+  ),
   maxBodyBytes: limit(16 * 1024 * 1024).describe('Most of one response that is held. Of long listings only ids and the like are.'),
   perNode: limit(4).describe('Maximum concurrent requests to one node.'),
   inAll: limit(256),
@@ -85,6 +89,10 @@ const route = z.strictObject({
   model: model.describe('In either grammar: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
   identities: z.array(id).min(1, 'is missing: which identity calls this route?').describe('Ids of the identities whose apps call it.'),
   expect: expectation.prefault({}),
+  timeoutMs: optional(positive).describe('How long to wait for one chat of this route. Default: 60000.'),
+  forceStream: optional(z.boolean()).describe(
+    'true: send the stream of expect.streaming even if it may put an Ollama provider into cooldown on all nodes.',
+  ),
 });
 
 const consistencyItem = z.strictObject({

@@ -111,7 +111,13 @@ export interface Route {
   readonly model: string;
   /** Ids of the identities whose apps call it. */
   readonly identities: readonly string[];
+  /** True if the cluster file lists the identities, so each of them must be able to call the route. Otherwise one of them is enough. */
+  readonly listsIdentities?: boolean;
   readonly expect: Expectation;
+  /** How long to wait for one chat, in milliseconds. */
+  readonly timeoutMs?: number;
+  /** True sends the stream of `expect.streaming` even if it may put an Ollama provider into cooldown. */
+  readonly forceStream?: boolean;
 }
 
 /** The declarative form of agreement: read `request` of every node, project, compare. */
@@ -128,12 +134,16 @@ export interface ConsistencyItem {
   readonly sql?: string;
 }
 
+export type TimeoutKey = 'headersTimeoutMs' | 'bodyTimeoutMs' | 'requestTimeoutMs';
+
 export interface Limits {
   readonly connectTimeoutMs: number;
   readonly headersTimeoutMs: number;
   readonly bodyTimeoutMs: number;
   /** Whole time one request may take, connection to last byte. */
   readonly requestTimeoutMs: number;
+  /** The time-outs that the cluster file sets. They also apply to chats, which otherwise have their own. Left out: all three apply. */
+  readonly declaredTimeouts?: readonly TimeoutKey[];
   readonly maxBodyBytes: number;
   readonly perNode: number;
   readonly inAll: number;

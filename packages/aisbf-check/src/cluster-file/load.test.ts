@@ -100,6 +100,7 @@ describe('defaults of a file that says the least', () => {
         headersTimeoutMs: 11_000,
         bodyTimeoutMs: 15_000,
         requestTimeoutMs: 20_000,
+        declaredTimeouts: [],
         maxBodyBytes: 16_777_216,
         perNode: 4,
         inAll: 256,

@@ -11,6 +11,7 @@ import { problemsIn } from './problems-in.js';
 import { readConfigurationText, readTokenText, whyUnreadable } from './read-text.js';
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
+import { withWrittenKeys } from './written-keys.js';
 import { readYaml } from './yaml-source.js';
 import { type Finding, findingsOf } from './zod-problems.js';
 
@@ -103,7 +104,7 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   if (parsed.success && problems.length === 0) {
     const doubts = [...unknown, ...sameAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const doubt of problemsIn(source, doubts)) options.warn?.(doubt);
-    return resolved(parsed.data, sources);
+    return withWrittenKeys(resolved(parsed.data, sources), source.value);
   }
   throw new ClusterFileError(options.file, problems);
 }

@@ -218,6 +218,14 @@ export interface Admission {
   readonly limited?: { readonly status: number; readonly by: 'node' | 'gateway'; readonly times: number };
 }
 
+/** A `GET /` that was sent to a node while a chat there was slow. It needs no store and no provider, so only a node that stands still delays it. */
+export interface SideProbe {
+  /** When it was sent, on the clock of {@link Observation}. */
+  readonly atMs: number;
+  /** How long it waited: for its response, or until the chat ended. */
+  readonly waitedMs: number;
+}
+
 /** One request and what came of it. Never holds a token. */
 export interface Observation {
   readonly question: ProbeRequest;
@@ -229,6 +237,7 @@ export interface Observation {
   /** Left out: it was sent as soon as a test case wanted to know. */
   readonly waited?: Waited;
   readonly admission?: Admission;
+  readonly sideProbe?: SideProbe;
   /** Wall clock, ISO 8601. */
   readonly at: string;
   /** Monotonic milliseconds since the run began. */

@@ -108,10 +108,10 @@ async function drive(
   try {
     using _silences = options.onWaiting && watchSilences((ms) => session.inFlight.waitingFor(ms), options.onWaiting);
     const decided = await decide(session, options.contract, checks);
-    session.contract = decided.contract;
     const contractDecided = decidedEvent(decided);
     emit(contractDecided);
     const all: CheckContext = { cluster, contract: decided.contract, seed };
+    session.context = all;
     const plan = planRun(checks, all, selection, (text) => session.problem(text), shard);
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {

@@ -140,7 +140,7 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
       unpaid(session, request);
     if (instead) return { outcome: instead, fromMs: session.now(), sent: { attempt }, late: false };
     const traceparent = session.trace.next();
-    const { outcome, thrown, fromMs, toMs, admission } = await sendAdmitted(session, request, traceparent, maxWaitMs);
+    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAdmitted(session, request, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
     const wait = RETRY_AFTER_MS[attempt - 1];
     if (wait === undefined || thrown === undefined || !isObserversFault(thrown) || session.signal.aborted) {
@@ -148,7 +148,7 @@ async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitO
       return {
         outcome,
         fromMs,
-        sent: { attempt, traceparent, admission, doneMs: toMs },
+        sent: { attempt, traceparent, admission, sideProbe, doneMs: toMs },
         late: result !== undefined && isLateCompletion(result),
       };
     }
@@ -181,8 +181,7 @@ function learn(session: Session, request: HttpRequest, outcome: Outcome, sentAt:
   session.slowPlaces.record(request, outcome);
   if (outcome.kind === 'answered') session.harm.answered(place);
   if (outcome.kind === 'unanswered') session.harm.unanswered(request, placesOf(request, session.cluster), outcome.class);
-  const { contract } = session;
-  if (!request.chat || !contract) return undefined;
+  if (!request.chat || !session.context) return undefined;
   const result = chatResultOf(request, outcome, isLate(session, request, sentAt));
   const served = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
   if (result) session.harm.record(request, served === undefined ? placesOf(request, session.cluster) : [served], result);

@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { memoize } from 'es-toolkit';
+import type { CheckContext } from '../checks/core/check.js';
+import { asNobody, getRequest, toNode } from '../checks/probes/http.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { Contract } from '../contracts/contract.js';
-import type { Admission, Observation, Outcome } from '../model/observation.js';
+import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { Secret } from '../model/secret.js';
 import type { RunEvent } from '../record/events.js';
@@ -24,6 +25,7 @@ import { Patience } from './patience.js';
 import { ReachLedger } from './reach.js';
 import { redactOutcome } from './redact-outcome.js';
 import { LiveResponses } from './responses.js';
+import { SlowChats } from './slow-chats.js';
 import { SlowPlaces } from './slow-places.js';
 import { MysqlProbe } from './stores/mysql-probe.js';
 import { RedisProbe } from './stores/redis-probe.js';
@@ -60,6 +62,7 @@ export interface SentProbe {
   /** When its outcome was known, in milliseconds since the run began; left out: now. */
   readonly doneMs?: number;
   readonly admission?: Admission | undefined;
+  readonly sideProbe?: SideProbe | undefined;
 }
 
 /** Everything one run holds on to, from its first request to its last. */
@@ -71,6 +74,10 @@ export class Session {
   readonly reach: ReachLedger;
   readonly patience: Patience;
   readonly slowPlaces = new SlowPlaces();
+  readonly slowChats = new SlowChats(
+    (node, begin) => this.#sendSideProbe(node, begin),
+    () => this.now(),
+  );
   readonly inFlight: InFlight;
   readonly capacity: Capacity;
   readonly turns = new Turns();
@@ -83,8 +90,8 @@ export class Session {
   readonly tls: TlsProbe;
   readonly mysql: MysqlProbe;
   readonly redis: RedisProbe;
-  /** Known once it was decided; before that no chat is sent. */
-  contract: Contract | undefined;
+  /** Known once the contract was decided; before that no chat is sent. */
+  context: CheckContext | undefined;
   round = 0;
   /** Ends what is under way. */
   readonly signal: AbortSignal;
@@ -129,6 +136,18 @@ export class Session {
     return unpaid === undefined ? (await this.http.send(control, this.trace.next(), { userAgent })).outcome : withheld('budget', unpaid);
   }
 
+  async #sendSideProbe(node: string, begin: () => boolean): Promise<boolean> {
+    if (this.context === undefined) return false;
+    const { path } = this.context.contract.endpoints.root;
+    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
+    const leave = await this.capacity.enter(node);
+    try {
+      return begin() && (await this.#sendControl(request, this.userAgents.of(request))).kind === 'answered';
+    } finally {
+      leave();
+    }
+  }
+
   /** Milliseconds since the run began. */
   now(): number {
     return Math.round(performance.now() - this.#started);
@@ -137,7 +156,7 @@ export class Session {
   /** Records what came of a request, redacted, and hands it to whoever reads the run. */
   observe(request: ProbeRequest, raw: Outcome, fromMs: number, sent: SentProbe = { attempt: 1 }): Observation {
     const outcome = redactOutcome(raw, this.redactor);
-    const { attempt, traceparent, admission, doneMs = this.now() } = sent;
+    const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
     const at = new Date(Date.now() - (this.now() - fromMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
     const waited = this.waits.take(request, fromMs);
@@ -148,6 +167,7 @@ export class Session {
       ...traced,
       ...(waited === undefined ? {} : { waited }),
       ...(admission === undefined ? {} : { admission }),
+      ...(sideProbe === undefined ? {} : { sideProbe }),
       round: this.round,
       at,
       atMs: fromMs,

@@ -1,14 +1,14 @@
 import { groupBy } from 'es-toolkit';
 import type { Identity, Route } from '../../cluster-file/cluster.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
+import { MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { oncePer } from '../../model/once.js';
 import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { factorsOf } from './http.js';
 
-/** Enough for a short sentence; part of the response cache's key, so it is the same in every chat. */
-export const MAX_TOKENS = 64;
+export { MAX_TOKENS };
 
 export interface ChatOptions {
   readonly to: Destination;
@@ -29,6 +29,8 @@ export interface ChatOptions {
   /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
   readonly routePrompt?: string;
   readonly stream?: true;
+  /** See {@link ChatHarm.mayEndEarly}. */
+  readonly mayEndEarly?: true | undefined;
   /** Where routes limit its time: a late answer is looked at twice. */
   readonly lookTwice?: true;
 }
@@ -116,6 +118,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
       ...(lateAfterMs === undefined ? {} : { lateAfterMs }),
       ...(again === undefined ? {} : { again: { key: again.key, body: again.body } }),
       ...(stream ? { stream } : {}),
+      ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
       ...(variant === '' ? {} : { variant }),
     },
   };

@@ -1,27 +1,41 @@
 import { omit } from 'es-toolkit';
+import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
+import { plainTimeouts } from '../../cluster-file/timeouts.js';
 import type { LimitResponse } from '../../contracts/client-limits.js';
-import type { Admission } from '../../model/observation.js';
+import type { Admission, SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Tried } from '../http/http-probe.js';
 import { outcomeOfThrown } from '../safe-outcome.js';
 import type { Session } from '../session.js';
 
+interface Sending extends Tried {
+  readonly sideProbe: SideProbe | undefined;
+}
+
 /** The sending of a request that counts. */
-interface LastSending extends Tried {
+interface LastSending extends Sending {
   readonly fromMs: number;
   readonly toMs: number;
   readonly admission: Admission | undefined;
 }
 
-async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Tried> {
+async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Sending> {
+  const { context, slowChats } = session;
+  const sentMs = session.now();
+  const timeouts = context === undefined ? plainTimeouts(session.cluster.limits) : timeoutsOf(context, request);
+  const headersTimeoutMs = session.patience.headersTimeoutMs(request);
+  // A target that has timed out before gets a shorter wait, which an extension would undo.
+  const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
+  const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
+  let tried: Tried;
   try {
-    return await session.http.send(request, traceparent, { headersTimeoutMs: session.patience.headersTimeoutMs(request), userAgent });
+    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent });
   } catch (error) {
-    return { outcome: outcomeOfThrown(error) };
-  } finally {
-    session.inFlight.end(request);
+    tried = { outcome: outcomeOfThrown(error) };
   }
+  session.inFlight.end(request);
+  return { outcome: tried.outcome, thrown: tried.thrown, sideProbe: endChat?.(tried.outcome.kind === 'answered') };
 }
 
 function admissionOf(userAgent: string | undefined, limits: readonly LimitResponse[]): Admission | undefined {
@@ -42,8 +56,8 @@ export async function sendAdmitted(session: Session, request: HttpRequest, trace
   for (;;) {
     const isLast = rateLimits.slows(request) && !(await rateLimits.turn(request, latestMs));
     const [fromMs, userAgent] = [session.now(), userAgents.of(request)];
-    const { outcome, thrown } = await sendOnce(session, request, traceparent, userAgent);
-    const last = { outcome, thrown, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
+    const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
+    const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
     const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);

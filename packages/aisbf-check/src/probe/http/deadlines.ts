@@ -1,5 +1,5 @@
 import { Ended } from './deadline.js';
-import { patientTimer, type WasStarvedFor } from './patient-timer.js';
+import { type Extension, patientTimer, type WasStarvedFor } from './patient-timer.js';
 
 /** What can be ended before its time. */
 export interface Endable {
@@ -7,7 +7,7 @@ export interface Endable {
 }
 
 /**
- * Ends what is under way after `ms` ({@link patientTimer}), or when `outer` aborts. One listener stands for all of them: listeners that come and
+ * Ends what is under way after its time ({@link patientTimer}), or when `outer` aborts. One listener stands for all of them: listeners that come and
  * go on one signal point to one another, and each that grew old would keep all that came after it, with their requests and answers.
  */
 export class Deadlines {
@@ -19,7 +19,6 @@ export class Deadlines {
   readonly #free: number[] = [];
 
   constructor(
-    readonly ms: number,
     readonly outer: AbortSignal,
     readonly wasStarvedFor: WasStarvedFor = () => false,
   ) {
@@ -36,9 +35,9 @@ export class Deadlines {
    * @param anyway true: for who cleans up, an interruption does not end it
    * @returns what removes every trace of it
    */
-  start(endable: Endable, anyway = false): () => void {
+  start(endable: Endable, ms: number, anyway = false, extension?: Extension): () => void {
     if (this.outer.aborted && !anyway) endable.end(new Ended('interrupted'));
-    const callOff = patientTimer(this.ms, this.wasStarvedFor, () => endable.end(new Ended('deadline')));
+    const callOff = patientTimer(ms, this.wasStarvedFor, () => endable.end(new Ended('deadline')), extension);
     const place = anyway ? undefined : (this.#free.pop() ?? this.#underWay.length);
     if (place !== undefined) this.#underWay[place] = endable;
     return () => {

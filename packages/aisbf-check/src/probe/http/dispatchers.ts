@@ -59,8 +59,8 @@ export class Dispatchers {
       ...(localAddress === undefined ? {} : { localAddress }),
       pipelining: 1,
       maxHeaderSize: MAX_HEADER_BYTES,
-      // Each request has a limit of its own, which is doubled at most.
-      headersTimeout: 3 * this.limits.headersTimeoutMs,
+      // Each request has its own timer for the headers.
+      headersTimeout: 0,
       bodyTimeout: this.limits.bodyTimeoutMs,
       keepAliveTimeout: KEEP_ALIVE_MS,
       keepAliveMaxTimeout: KEEP_ALIVE_MS,

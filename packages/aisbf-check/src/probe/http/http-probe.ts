@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../cluster-file/cluster.js';
+import { plainTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
 import { LISTED_FIELDS } from '../../contracts/listed-fields.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpResponse, Outcome } from '../../model/observation.js';
@@ -11,7 +12,7 @@ import { CookieJars } from './cookie-jars.js';
 import { Ended } from './deadline.js';
 import { Deadlines } from './deadlines.js';
 import { Dispatchers } from './dispatchers.js';
-import type { WasStarvedFor } from './patient-timer.js';
+import type { Extension, WasStarvedFor } from './patient-timer.js';
 import type { HttpTarget } from './place.js';
 import { pathBelow, placeOf } from './place.js';
 import { type ProxyError, refusedForward } from './proxy-error.js';
@@ -75,8 +76,11 @@ export interface Tried {
 export interface HowToSend {
   /** For who cleans up: an interruption does not end it. */
   readonly anyway?: boolean;
-  /** Left out: the limit of the cluster file. */
+  /** Left out: the limits of the cluster file. */
+  readonly timeouts?: Timeouts;
+  /** A shorter wait for the headers, for a target that has timed out before. */
   readonly headersTimeoutMs?: number | undefined;
+  readonly extension?: Extension | undefined;
   /** In place of our own, which then goes into `x-aisbf-check`, so that logs can still tell probes from applications. */
   readonly userAgent?: string | undefined;
 }
@@ -102,7 +106,7 @@ export class HttpProbe {
     readonly readWhole: (path: string) => boolean = () => false,
   ) {
     this.#dispatchers = new Dispatchers(cluster.limits);
-    this.#deadlines = new Deadlines(cluster.limits.requestTimeoutMs, signal, wasStarvedFor);
+    this.#deadlines = new Deadlines(signal, wasStarvedFor);
     this.#jars = new CookieJars(tokens.redactor);
   }
 
@@ -111,8 +115,9 @@ export class HttpProbe {
    *
    * @throws {NeedMissing}
    */
-  async send(request: HttpRequest, traceparent: string, { anyway = false, headersTimeoutMs, userAgent }: HowToSend = {}): Promise<Tried> {
-    const headersWithinMs = headersTimeoutMs ?? this.cluster.limits.headersTimeoutMs;
+  async send(request: HttpRequest, traceparent: string, how: HowToSend = {}): Promise<Tried> {
+    const { anyway = false, timeouts = plainTimeouts(this.cluster.limits), headersTimeoutMs, extension, userAgent } = how;
+    const headersWithinMs = Math.min(headersTimeoutMs ?? Number.POSITIVE_INFINITY, timeouts.headersTimeoutMs.ms);
     const place = this.#place(request.to);
     const headers = this.#headers(request, place, traceparent);
     if (userAgent !== undefined) Object.assign(headers, { 'user-agent': userAgent, 'x-aisbf-check': this.userAgent });
@@ -126,15 +131,10 @@ export class HttpProbe {
       const dispatcher = await (request.fresh
         ? this.#dispatchers.single(place, sourceAddress(place, request.fromAddress))
         : this.#dispatchers.pool(place));
-      const clear = this.#deadlines.start(transfer, anyway);
+      const clear = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, anyway, extension);
       try {
-        return {
-          outcome: this.#outcomeOf(
-            request,
-            place,
-            await transfer.over(dispatcher, this.#request(request, place, headers), headersWithinMs),
-          ),
-        };
+        const options = this.#request(request, place, headers, timeouts.bodyTimeoutMs.ms);
+        return { outcome: this.#outcomeOf(request, place, await transfer.over(dispatcher, options, headersWithinMs, extension)) };
       } finally {
         clear();
         if (request.fresh) await dispatcher.destroy();
@@ -155,7 +155,12 @@ export class HttpProbe {
     return this.#dispatchers.close();
   }
 
-  #request(request: HttpRequest, place: HttpTarget, headers: Readonly<Record<string, string>>): Dispatcher.DispatchOptions {
+  #request(
+    request: HttpRequest,
+    place: HttpTarget,
+    headers: Readonly<Record<string, string>>,
+    bodyTimeout: number,
+  ): Dispatcher.DispatchOptions {
     return {
       origin: place.origin,
       path: place.route?.kind === 'forward' ? `${place.origin}${pathBelow(place, request.path)}` : pathBelow(place, request.path),
@@ -163,6 +168,7 @@ export class HttpProbe {
       headers,
       reset: request.fresh ?? false,
       body: this.#body(request),
+      bodyTimeout,
     };
   }
 

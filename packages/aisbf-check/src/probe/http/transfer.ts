@@ -4,7 +4,7 @@ import { BodyReader, type Whole } from './body-reader.js';
 import { classifyHttpError } from './classify-http.js';
 import type { Ended } from './deadline.js';
 import { decodeBody } from './decode-body.js';
-import { patientTimer, type WasStarvedFor } from './patient-timer.js';
+import { type Extension, patientTimer, type WasStarvedFor } from './patient-timer.js';
 
 /** Moments kept of one answer: enough for gaps, whatever the length of the stream. */
 const MAX_ARRIVALS = 256;
@@ -62,6 +62,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #head: Head | undefined;
   #controller: Dispatcher.DispatchController | undefined;
   #headersWithinMs = 0;
+  #extension: Extension | undefined;
   #stopWaiting: () => void = () => undefined;
   #reason: Ended | undefined;
   #resolve: (received: Received) => void = () => undefined;
@@ -86,9 +87,10 @@ export class Transfer implements Dispatcher.DispatchHandler {
 
   /**
    * Sends the request, once. @throws the error of a connection, a timeout, or what {@link Transfer.end} was told
-   * @param headersWithinMs for status and headers; twice as long on a machine that is too busy. The dispatcher's own limit must be longer.
+   * @param headersWithinMs for status and headers; twice as long on a machine that is too busy.
    */
-  over(dispatcher: Dispatcher, request: Dispatcher.DispatchOptions, headersWithinMs: number): Promise<Received> {
+  over(dispatcher: Dispatcher, request: Dispatcher.DispatchOptions, headersWithinMs: number, extension?: Extension): Promise<Received> {
+    this.#extension = extension;
     this.#headersWithinMs = headersWithinMs;
     return new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -112,7 +114,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
       return;
     }
     const giveUp = (): void => controller.abort(new errors.HeadersTimeoutError());
-    this.#stopWaiting = patientTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp);
+    this.#stopWaiting = patientTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp, this.#extension);
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Head['headers']): void {

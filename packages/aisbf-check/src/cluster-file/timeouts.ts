@@ -1,0 +1,58 @@
+import { oncePer } from '../model/once.js';
+import type { Limits, Route, TimeoutKey } from './cluster.js';
+
+export const DEFAULT_TIMEOUTS_MS: Readonly<Record<TimeoutKey, number>> = {
+  // AISBF gives up on its database after 10 s, and only then says so: a limit of 10 s would win that race half of the time.
+  headersTimeoutMs: 11_000,
+  bodyTimeoutMs: 15_000,
+  requestTimeoutMs: 20_000,
+};
+
+export const TIMEOUT_KEYS: readonly TimeoutKey[] = ['headersTimeoutMs', 'bodyTimeoutMs', 'requestTimeoutMs'];
+
+export const DEFAULT_CHAT_TIMEOUT_MS = 60_000;
+
+/** A chat is awaited this much longer than `maxLatencyMs`, so that a late response is measured instead of lost. */
+const LATENCY_MARGIN_MS = 5_000;
+
+export interface Timeout {
+  readonly ms: number;
+  /** The key of the cluster file that changes this time-out. */
+  readonly key: string;
+}
+
+export type Timeouts = Readonly<Record<TimeoutKey, Timeout>>;
+
+const forEachKey = (timeoutOf: (key: TimeoutKey) => Timeout): Timeouts => ({
+  headersTimeoutMs: timeoutOf('headersTimeoutMs'),
+  bodyTimeoutMs: timeoutOf('bodyTimeoutMs'),
+  requestTimeoutMs: timeoutOf('requestTimeoutMs'),
+});
+
+const longer = (first: Timeout, second: Timeout): Timeout => (second.ms > first.ms ? second : first);
+
+/** Returns the time-outs of every request that is not a chat. */
+export const plainTimeouts = oncePer((limits: Limits): Timeouts => forEachKey((key) => ({ ms: limits[key], key: `limits.${key}` })));
+
+/** A program may change a limit of a loaded cluster, so any value but the default counts as declared too. */
+const isDeclared = (limits: Limits, key: TimeoutKey): boolean =>
+  (limits.declaredTimeouts?.includes(key) ?? true) || limits[key] !== DEFAULT_TIMEOUTS_MS[key];
+
+function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined): Timeout {
+  const plain = plainTimeouts(limits)[key];
+  const maxLatencyMs = route?.expect.maxLatencyMs;
+  const routeKey = 'routes[].timeoutMs';
+  const declared = route?.timeoutMs === undefined ? undefined : { ms: route.timeoutMs, key: routeKey };
+  if (maxLatencyMs !== undefined && limits.declaredTimeouts !== undefined)
+    return longer(declared ?? plain, { ms: maxLatencyMs + LATENCY_MARGIN_MS, key: 'routes[].expect.maxLatencyMs' });
+  if (declared !== undefined) return declared;
+  if (isDeclared(limits, key)) return plain;
+  // A default must not end a chat sooner than a longer limit that the file sets.
+  const longerLimits = TIMEOUT_KEYS.filter((other) => isDeclared(limits, other)).map((other) => plainTimeouts(limits)[other]);
+  return longerLimits.reduce(longer, { ms: DEFAULT_CHAT_TIMEOUT_MS, key: routeKey });
+}
+
+/** Returns the time-outs of a chat on which these routes depend. The most patient route decides. */
+export function chatTimeouts(limits: Limits, routes: readonly Route[]): Timeouts {
+  return forEachKey((key) => (routes.length === 0 ? [undefined] : routes).map((route) => routeTimeout(limits, key, route)).reduce(longer));
+}

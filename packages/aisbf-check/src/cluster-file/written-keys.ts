@@ -1,0 +1,21 @@
+import { z } from 'zod';
+import type { Cluster } from './cluster.js';
+import { TIMEOUT_KEYS } from './timeouts.js';
+
+const anyObject = z.record(z.string(), z.unknown()).catch({});
+const writtenFile = z.object({ limits: anyObject, routes: z.array(anyObject).catch([]) });
+
+/**
+ * Marks what the user wrote out. After defaults and short forms are filled in, nothing else tells it from a default.
+ * @param written the file as YAML gave it
+ */
+export function withWrittenKeys(cluster: Cluster, written: unknown): Cluster {
+  const { limits, routes } = writtenFile.parse(written);
+  return {
+    ...cluster,
+    limits: { ...cluster.limits, declaredTimeouts: TIMEOUT_KEYS.filter((key) => key in limits) },
+    routes: cluster.routes.map((route, index) =>
+      routes[index]?.['identities'] === undefined ? route : { ...route, listsIdentities: true },
+    ),
+  };
+}
