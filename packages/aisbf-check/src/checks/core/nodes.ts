@@ -1,4 +1,4 @@
-import type { Cluster, ClusterNode, Identity } from '../../cluster-file/cluster.js';
+import type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
 import type { Effect } from '../../model/effect.js';
 import { oncePer } from '../../model/once.js';
 import type { CheckContext } from './check.js';
@@ -17,6 +17,9 @@ export function userIdentities(cluster: Cluster): readonly Identity[] {
     .filter((identity) => identity.kind === 'user' && identity.username !== undefined)
     .toSorted((a, b) => rank(a) - rank(b));
 }
+
+/** Returns the routes whose chats should complete. A route that expects a rejection gives other checks no completion to work with. */
+export const completingRoutes = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
 
 export const identityOf = (cluster: Cluster, id: string): Identity | undefined => cluster.identities.find((identity) => identity.id === id);
 

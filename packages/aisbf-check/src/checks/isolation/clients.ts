@@ -4,7 +4,7 @@ import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { toDeclare } from '../core/declare.js';
-import { identityOf } from '../core/nodes.js';
+import { completingRoutes, identityOf } from '../core/nodes.js';
 import { chatRequest, ownCandidates } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { impossible } from '../scenarios/send-chat.js';
@@ -24,7 +24,7 @@ export interface Client {
 /** The first direct route of each identity whose provider is still free. */
 export const clients = oncePer((ctx: CheckContext): readonly Client[] => {
   const chosen = new Map<string, Client>();
-  for (const route of ctx.cluster.routes) {
+  for (const route of completingRoutes(ctx.cluster)) {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined || route.expect.streaming === true) continue;
     for (const id of route.identities) {

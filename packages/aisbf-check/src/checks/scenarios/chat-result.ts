@@ -13,6 +13,7 @@ import { knownMaybeNodes } from './root-traffic.js';
 export type ChatCode =
   | 'route-unknown'
   | 'provider-unknown'
+  | 'role-missing'
   | 'in-cooldown'
   | 'all-providers-failed'
   | 'upstream-failed'
@@ -30,11 +31,16 @@ export type ChatData = {
   readonly failedProviders: readonly string[];
   readonly skippedProviders: readonly string[];
   readonly lastError: string;
+  /** The key of the route's `expect` that a well-formed response does not meet, and what the response had instead. */
+  readonly unmet: 'status' | 'schema' | 'content';
+  readonly received: string;
   /** Of the model that was asked for: `direct`, `rotation`, `autoselect`, `user-provider` and so on. */
   readonly kind: string;
   /** The one provider that it may reach, or all of them. */
   readonly provider: string;
   readonly candidates: readonly string[];
+  /** The candidates of an autoselect that may write the response. */
+  readonly responders: readonly string[];
 };
 
 export interface ChatKind {
@@ -107,17 +113,31 @@ function asExpected(
   meaning: ChatMeaning,
   expect: Expectation,
 ): readonly [ProbeCode, string, Data?] {
-  if (http.status !== expect.status)
-    return ['unexpected-status', `status ${http.status} instead of ${expect.status}`, { expected: expect.status }];
+  if (http.status !== expect.status) {
+    const received = meaning.code === 'completed' ? String(http.status) : `${http.status} (${meaning.detail})`;
+    return ['unexpected-status', `status ${received} instead of ${expect.status}`, { unmet: 'status', expected: expect.status, received }];
+  }
   const named = expect.schema === undefined ? undefined : ctx.contract.schemas[expect.schema];
-  if (http.incomplete === true || (named !== undefined && view.json !== undefined && !named.safeParse(view.json).success))
-    return ['garbage', 'the response does not match the schema'];
+  if (http.incomplete === true) return ['garbage', 'the response does not match the schema'];
+  if (named !== undefined && view.json !== undefined && !named.safeParse(view.json).success)
+    return [
+      'garbage',
+      'the response does not match the schema',
+      { unmet: 'schema', expected: expect.schema ?? '', received: 'a completion' },
+    ];
   if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
     return ['garbage', 'a stream was requested, but the response is not a stream'];
   if (expect.content !== undefined && !new RegExp(expect.content).test(meaning.text ?? ''))
-    return ['unexpected-content', `the response ${quoted(meaning)} does not match ${expect.content}`, { expected: expect.content }];
+    return [
+      'unexpected-content',
+      `the response ${quoted(meaning)} does not match ${expect.content}`,
+      { unmet: 'content', expected: expect.content, received: quoted(meaning) },
+    ];
   return ['ok', expect.prompt === undefined ? 'the chat completed as expected' : `the response was ${quoted(meaning)}`];
 }
+
+/** A node gives these responses on purpose. They show no failure of a component when a route expects another rejection. */
+const REJECTIONS: readonly ChatMeaning['code'][] = ['refused', 'route-unknown', 'provider-unknown', 'model-malformed', 'tier-blocked'];
 
 const ANY_COMPLETION: Expectation = { status: 200 };
 
@@ -138,7 +158,8 @@ export function* chatResult(
   const evidence = [request.key];
   const data = { ...extra, ...(yield* chatData(ctx, meaning, http)) };
   if (expect.status !== 200 && http.status === expect.status) return pass(`status ${http.status}, as the route expects`, evidence, data);
-  if (meaning.code !== 'completed') return notCompleted(meaning, meaning.code, evidence, data);
+  const isOtherRejection = expect.status !== 200 && REJECTIONS.includes(meaning.code) && !reading.isFromGateway;
+  if (meaning.code !== 'completed' && !isOtherRejection) return notCompleted(meaning, meaning.code, evidence, data);
   const [code, reason, more] = asExpected(ctx, response.value, meaning, expect);
   return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...more });
 }

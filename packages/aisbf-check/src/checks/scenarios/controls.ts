@@ -5,7 +5,7 @@ import { oncePer } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, together } from '../core/judging.js';
-import { identityOf } from '../core/nodes.js';
+import { completingRoutes, identityOf } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { isRefusedThere } from './door.js';
 
@@ -16,7 +16,7 @@ const canCall = (ctx: CheckContext, { identity, model }: Caller): boolean =>
 
 /** Who is declared to call a provider directly, by the provider. Every chat of a rotation asks for it. */
 const declaredCallers = oncePer((ctx: CheckContext): Readonly<Partial<Record<string, readonly Caller[]>>> => {
-  const direct = ctx.cluster.routes.flatMap((route) => {
+  const direct = completingRoutes(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider') return [];
     return route.identities.flatMap((id) => {

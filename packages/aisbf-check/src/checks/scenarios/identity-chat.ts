@@ -8,6 +8,8 @@ export interface Chat {
   /** See `ChatOptions`. */
   readonly routePrompt?: string;
   readonly stream?: true;
+  /** See `ChatHarm`. */
+  readonly mayEndEarly?: true;
   /** See `ChatOptions`. */
   readonly lookTwice?: true;
 }

@@ -3,6 +3,7 @@ import type { Member, ModelRef } from '../../contracts/contract.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging } from '../core/judging.js';
+import { completingRoutes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { ownCandidates } from '../probes/chat.js';
 import { endpointOf } from './endpoint.js';
@@ -12,6 +13,8 @@ export interface Members {
   readonly members: readonly Member[];
   /** Ids of the members' providers; a user's own provider has no member, but an id of its own kind here. */
   readonly providers: readonly string[];
+  /** The providers that may write the response, without those that only select. Left out: all providers. */
+  readonly responders?: readonly string[];
 }
 
 const reached = (members: readonly Member[]): Members => ({ members, providers: [...new Set(members.map(({ provider }) => provider))] });
@@ -21,7 +24,7 @@ const reached = (members: readonly Member[]): Members => ({ members, providers: 
  * directly anyway have to be in order before an autoselect is asked.
  */
 const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
-  ctx.cluster.routes.flatMap((route) => {
+  completingRoutes(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [];
   });
@@ -32,7 +35,8 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   const chosen = ctx.contract.autoselectsOf(autoselects.value).get(id);
   if (chosen === undefined) return reached([]);
   const selectors = chosen.selector !== undefined ? [chosen.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
-  return reached([...chosen.rotations.flatMap((rotation) => rotations.get(rotation) ?? []), ...selectors]);
+  const choices = chosen.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
+  return { ...reached([...choices, ...selectors]), responders: reached(choices).providers };
 }
 
 /**

@@ -1,14 +1,15 @@
+import type { Identity, Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import { rootSchema } from '../../contracts/schemas.js';
 import type { Destination } from '../../model/probe-request.js';
-import type { ProbeResult, TestResult } from '../../model/test-result.js';
+import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { DECLARATIONS } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { probedNodes } from '../core/nodes.js';
-import { needMissing } from '../core/results.js';
+import { identityOf, probedNodes } from '../core/nodes.js';
+import { fail, needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
-import { completionOf } from './chat-result.js';
+import { type ChatKind, completionOf } from './chat-result.js';
 import { nodeEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { sendChat } from './send-chat.js';
@@ -53,21 +54,43 @@ function* completesOn(ctx: CheckContext, node: string, chat: Chat): Judging<bool
   return sent.kind === 'value' && (yield* completionOf(sent.value)) !== undefined;
 }
 
+const mayUseGlobalRoutes = ({ kind, role }: Identity): boolean => kind === 'global' || role === 'admin';
+
+function* completesAnywhere(ctx: CheckContext, chat: Chat): Judging<boolean> {
+  return (yield* together(probedNodes(ctx.cluster).map(({ id }) => completesOn(ctx, id, chat)))).includes(true);
+}
+
+/** A user without a declared role may be an administrator, which only a chat shows. */
+function* hasOtherCaller(ctx: CheckContext, route: Route, chat: Chat): Judging<boolean> {
+  const others = route.identities.flatMap((id) => (id === chat.identity.id ? [] : (identityOf(ctx.cluster, id) ?? [])));
+  if (others.some(mayUseGlobalRoutes)) return true;
+  return (yield* together(others.map((identity) => completesAnywhere(ctx, { ...chat, identity })))).includes(true);
+}
+
 /**
- * The result where a node has the route and tells a user that there is none, as all nodes do: the user's role does not reach it, which is no
- * failure of the cluster, nor of its balancer. Undefined where it is something else.
+ * Returns the result of a user whom every node denies a global route that exists, or undefined if the chat failed for another reason. The
+ * test case fails if the route lists this user, or if none of its identities can call it.
  */
-export function* lacksRole(ctx: CheckContext, to: Destination, chat: Chat, result: TestResult): Judging<ProbeResult | undefined> {
+export function* lacksRole(
+  ctx: CheckContext,
+  to: Destination,
+  route: Route,
+  chat: Chat,
+  result: TestResult,
+): Judging<TestResult<ChatKind> | undefined> {
   if (!mayLackRole(chat, result)) return undefined;
-  const having = yield* nodeWithRoute(ctx, nodesBehind(ctx, to), chat);
-  if (having === undefined) return undefined;
-  const completes = yield* together(probedNodes(ctx.cluster).map(({ id }) => completesOn(ctx, id, chat)));
-  if (completes.includes(true)) return undefined;
+  const node = yield* nodeWithRoute(ctx, nodesBehind(ctx, to), chat);
+  if (node === undefined || (yield* completesAnywhere(ctx, chat))) return undefined;
   const { identity, model } = chat;
+  const reason = `${identity.id} cannot call ${model.kind} ${model.id}: ${node} has it, but global routes need the role admin`;
+  if (route.listsIdentities === true || !(yield* hasOtherCaller(ctx, route, chat))) return fail('role-missing', reason, result.evidence);
   return needMissing(
     'an identity that may use global routes',
-    `${identity.id} is accepted, and ${having} has ${model.kind} ${model.id}, but only administrators reach it below /api/u/${identity.username ?? ''}. Declare an administrator (role: admin) or a global token for this route: identities: [{ id: ops, kind: global, token: "\${OPS_TOKEN}" }]`,
+    `${reason}; list the callers of ${route.id} under its identities`,
     result.evidence,
-    { identity: identity.id, declare: DECLARATIONS.global.key },
+    {
+      because: 'not-a-caller',
+      declare: DECLARATIONS.global.key,
+    },
   );
 }

@@ -1,3 +1,4 @@
+import { omit, uniq } from 'es-toolkit';
 import type { Expectation, Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { Observation } from '../../model/observation.js';
@@ -5,18 +6,18 @@ import type { Destination, Factors, HttpRequest } from '../../model/probe-reques
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import { attempt, end, type Judging, observe, together } from '../core/judging.js';
+import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { identityOf, probedNodes } from '../core/nodes.js';
 import { isUndeclared, needMissing, withData } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
-import { type ChatKind, chatResult } from './chat-result.js';
+import { type ChatData, type ChatKind, chatResult } from './chat-result.js';
 import { lookUpDisabled } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
-import { membersOf } from './members.js';
+import { type Members, membersOf } from './members.js';
 import { lacksRole } from './role.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
-import { harmedByStreams, providerTypes } from './streamable.js';
+import { whyNoStream } from './streamable.js';
 
 /** A route as one identity calls it. */
 export interface Subject {
@@ -36,32 +37,39 @@ export function subjectOf(ctx: CheckContext, testCase: TestCase): Subject | unde
   return { route, chat: { identity, model, lookTwice: true, ...prompted, ...(route.expect.streaming === true ? { stream: true } : {}) } };
 }
 
-const destinationOf = (testCase: TestCase): Destination => (testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node));
+export const destinationOf = (testCase: TestCase): Destination =>
+  testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
 /** The test case's node, or for the balancer all that it may reach. */
-export const nodesFor = (ctx: CheckContext, testCase: TestCase): readonly string[] =>
+const nodesFor = (ctx: CheckContext, testCase: TestCase): readonly string[] =>
   testCase.node === undefined ? probedNodes(ctx.cluster).map(({ id }) => id) : [testCase.node];
 
+function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly Members[]> {
+  const listings = yield* together(nodesFor(ctx, testCase).map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
+  return listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : []));
+}
+
+/** An autoselect may also call a provider only to choose, and such a provider cannot stand in for a member. */
+function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
+  if (chat.model.kind !== 'autoselect') return {};
+  const members = yield* membersBehind(ctx, testCase, chat);
+  return { responders: uniq(members.flatMap(({ responders = [] }) => responders)).toSorted() };
+}
+
 /** Provider or candidates of a test case, as far as they are known. */
-export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat: { identity, model } }: Subject): Judging<Factors> {
+export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Subject): Judging<Factors> {
+  const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
-  const members = yield* together(nodesFor(ctx, testCase).map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
-  const reached = members.flatMap((one) => (one.kind === 'value' ? [one.value.providers] : []));
-  return reached.length === 0 ? {} : { candidates: [...new Set(reached.flat())].toSorted() };
+  const members = yield* membersBehind(ctx, testCase, chat);
+  return members.length === 0 ? {} : { candidates: uniq(members.flatMap(({ providers }) => providers)).toSorted() };
 }
 
-/** Ends the test case where a stream would do harm to a provider; looked at on the test case's node, or on all for the balancer. */
-function* demandStreamable(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<void> {
-  for (const node of nodesFor(ctx, testCase)) {
-    const bad = harmedByStreams(ctx, yield* providerTypes(ctx, node, chat));
-    if (bad !== undefined)
-      end(needMissing('a provider that may be streamed to', `streaming to ${bad} would do harm on ${ctx.contract.release}`));
-  }
-}
-
-function* send(ctx: CheckContext, testCase: TestCase, { chat }: Subject): Judging<HttpRequest> {
-  if (chat.stream === true) yield* demandStreamable(ctx, testCase, chat);
-  return testCase.node === undefined ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, toNode(testCase.node), chat);
+/** Sends the chat of a route. If its stream may do harm, the plain chat is sent instead, and the check `streaming` reports the gap. */
+function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: Subject): Judging<HttpRequest> {
+  const to = destinationOf(testCase);
+  const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
+  const chat = isUnsafeStream ? omit(declared, ['stream']) : declared;
+  return to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, to, chat);
 }
 
 /** Where the same chat lacks a declaration on every node, it lacks it through the balancer, whatever held that one back. */
@@ -91,16 +99,18 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
     kind: kindOf(chat.model),
     ...(provider === undefined ? {} : { provider }),
     ...(candidates === undefined ? {} : { candidates }),
+    ...(yield* respondersOf(ctx, testCase, chat)),
   };
   const chosen = yield* attempt(send(ctx, testCase, subject));
   if (chosen.kind === 'ended') return { verdict: { ...withData<ChatKind>(chosen.verdict, data), factors } };
   const request = chosen.value;
   const sent = { question: request, observation: yield* observe(request) };
   const where = destinationOf(testCase);
-  const result = yield* chatResult(ctx, request, data, { ...DEFAULT, ...route.expect });
+  const isStream = request.chat?.stream === true;
+  const result = yield* chatResult(ctx, request, data, { ...DEFAULT, ...route.expect, streaming: isStream });
   // For the diagnosis, which says who disabled the provider and until when.
   if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
-  const lacking = yield* lacksRole(ctx, where, chat, result);
+  const lacking = yield* lacksRole(ctx, where, route, isStream ? chat : omit(chat, ['stream']), result);
   if (lacking !== undefined) return { verdict: { ...withData<ChatKind>(lacking, data), factors }, sent };
   const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
   if (undeclared !== undefined) return { verdict: { ...undeclared, factors }, sent };

@@ -17,6 +17,7 @@ import { isRefusedThere } from './door.js';
 import type { Chat } from './identity-chat.js';
 import { type Members, membersOf } from './members.js';
 import { untilItsTurn } from './sentinel.js';
+import { withStreamEnding } from './streamable.js';
 import { type OnWay, type Tried, tryWays } from './ways.js';
 
 /** The chat as it is sent to that node anyway: by another identity, where a small budget lets only that one call the route there. */
@@ -50,10 +51,7 @@ export function groupOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): 
 /** Why the contract cannot have this chat sent at all; undefined where it can. */
 export function impossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
-  if (ctx.contract.chatTarget(model, identity) === undefined)
-    return undeclared('user', `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`);
-  const data = { quirk: true, release: ctx.contract.release };
-  return needMissing('a release that serves it', `${ctx.contract.release} does not serve ${model.kind} ${model.id}`, [], data);
+  return undeclared('user', `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`);
 }
 
 /** The chat by one of its ways; `providers` undefined: as one of a group that goes one by one. */
@@ -122,7 +120,8 @@ export const prepareChat = shared(sendingName, function* (ctx, sending: Sending)
   const providers = yield* reachedThere(ctx, sending);
   const proven = providers === undefined && to.kind === 'node' ? yield* turnOf(ctx, sending) : undefined;
   const ways = waysOf(ctx, chat);
-  return { on: onWay(ctx, chat, providers), ways: proven === undefined ? ways : [proven, ...ways.filter((way) => way !== proven)] };
+  const on = onWay(ctx, yield* withStreamEnding(ctx, to, chat), providers);
+  return { on, ways: proven === undefined ? ways : [proven, ...ways.filter((way) => way !== proven)] };
 });
 
 /** Sends the chat by the first way that leads anywhere there, whatever other nodes say to it. */
@@ -184,6 +183,6 @@ export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<Htt
   if (providers === undefined) yield* turnOf(ctx, { to, chat });
   const proven = yield* provenWay(ctx, chat);
   const ways = proven === undefined ? waysOf(ctx, chat) : [proven];
-  const sent = yield* tryWays(to, ways, onWay(ctx, chat, providers));
+  const sent = yield* tryWays(to, ways, onWay(ctx, yield* withStreamEnding(ctx, to, chat), providers));
   return sent?.question ?? end(NO_WAY);
 }

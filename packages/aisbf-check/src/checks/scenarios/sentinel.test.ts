@@ -75,16 +75,16 @@ describe('a user who is no administrator', () => {
     return rerun({ record: fourInputs('alice'), checks, edits: [instead(http({ chat: true }), NOT_FOUND), ...unlisted] }).results;
   };
 
-  it('has no failed route on a healthy cluster, through the balancer neither, and is told what to declare', () => {
+  it('fails for the missing role on every node and through the balancer', () => {
     const results = [...resultsWithout([]).values()];
-    expect(results.map(({ status, code }) => `${status} ${code}`)).toEqual(Array(4).fill('not-evaluated need-missing'));
-    for (const { reason } of results) expect(reason).toContain('role: admin');
+    expect(results.map(({ status, code }) => `${status} ${code}`)).toEqual(Array(4).fill('fail role-missing'));
+    for (const { reason } of results) expect(reason).toContain('global routes need the role admin');
   });
 
   it('has a failed route on the node that lacks it', () => {
     const results = resultsWithout(['aisbf-3']);
     expect(results.get('route-matrix/aisbf-3/alice/support/direct/-')).toMatchObject({ status: 'fail', code: 'route-unknown' });
-    expect(results.get('route-matrix/-/alice/support/balancer/-')).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
+    expect(results.get('route-matrix/-/alice/support/balancer/-')).toMatchObject({ status: 'fail', code: 'role-missing' });
   });
 
   it('has a failed route through the balancer where no node has it', () => {

@@ -1,17 +1,70 @@
+import type { Route } from '../../cluster-file/cluster.js';
+import { mayEndStreamsEarly } from '../../contracts/provider-types.js';
+import type { Destination } from '../../model/probe-request.js';
+import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import type { Judging } from '../core/judging.js';
+import { attempt, end, type Judging, together } from '../core/judging.js';
+import { probedNodes } from '../core/nodes.js';
+import { needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import { endpointOf } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { membersOf } from './members.js';
 
-/** Types of the providers that a chat may reach on a node, as the node lists them; '' for one that it does not list. */
-export function* providerTypes(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<ReadonlyMap<string, string>> {
-  const { providers } = yield* membersOf(ctx, toNode(node), model, identity);
-  const listed = ctx.contract.providersOf((yield* endpointOf(ctx, toNode(node), 'providers')).value);
-  return new Map(providers.map((provider) => [provider, listed.get(provider)?.type ?? '']));
+const UNKNOWN_TYPE = '';
+
+/** A provider that may write a stream, with its type as a node lists it. */
+interface Responder {
+  readonly provider: string;
+  readonly type: string;
 }
 
-/** The first provider that a stream would do harm to; undefined where there is none. */
-export const harmedByStreams = (ctx: CheckContext, types: ReadonlyMap<string, string>): string | undefined =>
-  [...types].find(([, type]) => !ctx.contract.streamable(type))?.[0];
+function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
+  const { providers, responders = providers } = yield* membersOf(ctx, toNode(node), model, identity);
+  const listed = ctx.contract.providersOf((yield* endpointOf(ctx, toNode(node), 'providers')).value);
+  // No listing has a user's own providers. Any other provider that is not listed does not exist, so it gets no stream.
+  const existing = responders.filter((provider) => model.kind === 'user-provider' || listed.has(provider));
+  return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
+}
+
+/** The responders that the nodes behind a destination list, or the result that says why no node lists them. */
+type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
+
+function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {
+  const nodes = to.kind === 'node' ? [to.id] : probedNodes(ctx.cluster).map(({ id }) => id);
+  const listings = yield* together(nodes.map((node) => attempt(respondersOn(ctx, node, chat))));
+  const [first] = listings;
+  if (first?.kind === 'ended' && listings.every(({ kind }) => kind === 'ended')) return { unreadable: first.verdict };
+  return { responders: listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : [])) };
+}
+
+/** Marks a stream whose end the release may drop, so that runner and checks read its response alike. */
+export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat): Judging<Chat> {
+  if (chat.stream !== true) return chat;
+  const listing = yield* listingBehind(ctx, to, chat);
+  const types = 'responders' in listing ? listing.responders.map(({ type }) => type) : [UNKNOWN_TYPE];
+  return types.some((type) => mayEndStreamsEarly(ctx.contract, type)) ? { ...chat, mayEndEarly: true } : chat;
+}
+
+function skipped(ctx: CheckContext, route: Route, risk: string): ProbeResult {
+  const defect = `on AISBF ${ctx.contract.release} a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
+  return needMissing('a provider that may be streamed to', `${route.id} was not streamed: ${defect}, and ${risk}`, [], {
+    because: 'stream-may-harm',
+  });
+}
+
+/**
+ * Returns the result of a stream that must not be sent, or undefined if it may be sent. Ends the test case if the nodes fail to list
+ * their providers.
+ */
+export function* whyNoStream(ctx: CheckContext, to: Destination, route: Route, chat: Chat): Judging<ProbeResult | undefined> {
+  if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
+  const listing = yield* listingBehind(ctx, to, chat);
+  if ('unreadable' in listing) {
+    if (listing.unreadable.code !== 'need-missing') end(listing.unreadable);
+    return skipped(ctx, route, 'no declared identity can list the providers of this route');
+  }
+  const harmed = listing.responders.find(({ type }) => !ctx.contract.streamable(type));
+  if (harmed === undefined) return undefined;
+  return skipped(ctx, route, harmed.type === UNKNOWN_TYPE ? `the type of ${harmed.provider} is unknown` : `${harmed.provider} is one`);
+}

@@ -2,7 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
-import { allowed, identityOf } from '../core/nodes.js';
+import { allowed, completingRoutes, identityOf } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
 /** A direct chat of a user's token: it writes exactly one usage row, on every release measured. */
@@ -28,7 +28,7 @@ export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlR
 
 /** The declared direct chat of a user's token: such a chat writes exactly one usage row, on every release measured. */
 export function completionRoute(ctx: CheckContext): CountedChat | undefined {
-  const ways = ctx.cluster.routes.flatMap((route): readonly CountedChat[] => {
+  const ways = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     return route.identities.flatMap((id) => {

@@ -1,6 +1,6 @@
 import type { ModelRef } from '../../contracts/contract.js';
 import type { CheckContext } from '../core/check.js';
-import { identityOf } from '../core/nodes.js';
+import { completingRoutes, identityOf } from '../core/nodes.js';
 import { harmKind } from '../probes/chat.js';
 import type { CachedModel } from '../scenarios/cache-endpoint.js';
 
@@ -12,7 +12,7 @@ const kindRank = (model: ModelRef): number =>
 
 /** The declared routes as writers: direct ones first, one identity for each model. */
 export function writersOf(ctx: CheckContext): readonly CachedModel[] {
-  const writers = ctx.cluster.routes.flatMap((route) => {
+  const writers = completingRoutes(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined) return [];
     const able = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []);

@@ -52,15 +52,11 @@ goesRed(streaming, [
     stillGreen: ['lokiguha/xivakifo/hacecece/direct/-', '-/xivakifo/hacecece/balancer/-'],
   },
   {
-    fault: 'streams of a node lack the terminator',
-    ...garbage('no-terminator'),
+    fault: 'streams of a node lack their last chunk and the terminator',
+    cell: direct('aisbf-3'),
+    code: 'garbage',
     stillGreen: [direct('aisbf-1')],
-    edits: withEvents((events) => events.slice(0, -1)),
-  },
-  {
-    fault: 'streams of a node lack their last chunk',
-    ...garbage('no-last-chunk'),
-    edits: withEvents((events) => events.filter((event) => !isLastChunk(event))),
+    edits: withEvents((events) => events.slice(0, -1).filter((event) => !isLastChunk(event))),
   },
   {
     fault: 'chunks come out of order',

@@ -1,16 +1,21 @@
+import { maxBy } from 'es-toolkit';
+import { streamDefects } from '../../contracts/event-stream.js';
 import { httpExchanges } from '../../contracts/exchange.js';
+import type { Observation } from '../../model/observation.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import { afterAll, attempt, type Judging, together } from '../core/judging.js';
-import { probedNodes } from '../core/nodes.js';
-import { fail, isUndeclared, needMissing, notApplicable, unknown, withData } from '../core/results.js';
+import { afterAll, attempt, type Judging, observeAll, together } from '../core/judging.js';
+import { globalIdentities, probedNodes } from '../core/nodes.js';
+import { fail, isUndeclared, needMissing, notApplicable, undeclared, unknown, withData } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { withoutSending } from '../core/without-sending.js';
+import { toNode } from '../probes/http.js';
 import type { ChatData, ChatKind } from '../scenarios/chat-result.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { chatFactors, nodesFor, routeChat, subjectOf } from '../scenarios/route-chat.js';
-import { harmedByStreams, providerTypes } from '../scenarios/streamable.js';
+import { chatFactors, destinationOf, routeChat, type Subject, subjectOf } from '../scenarios/route-chat.js';
+import { tried } from '../scenarios/send-chat.js';
+import { whyNoStream } from '../scenarios/streamable.js';
 import { judgeTiming } from './judge-timing.js';
 import type { StreamingKind } from './kind.js';
 import { asStream, balancerStreams, nodeStreams, spreadsOn } from './streams.js';
@@ -40,16 +45,28 @@ const isDeclared = (ctx: CheckContext, { route }: TestCase): boolean =>
 const unlessUndeclared = (result: Result, need: string): Result =>
   isUndeclared(result) ? result : needMissing(need, result.reason, result.evidence);
 
-/** Why no stream may be sent; undefined where it may. For the balancer as far as any node tells which providers it reaches. */
-function* notStreamable(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Result | undefined> {
-  const nodes = yield* together(nodesFor(ctx, testCase).map((node) => attempt(providerTypes(ctx, node, chat))));
-  const told = nodes.flatMap((one) => (one.kind === 'value' ? [one.value] : []));
-  const lost = nodes.find((one) => one.kind === 'ended');
-  if (told.length === 0 && lost !== undefined) return unlessUndeclared(lost.verdict, "a node's list of providers");
-  const harmed = told.map((types) => harmedByStreams(ctx, types)).find((provider) => provider !== undefined);
-  if (harmed === undefined) return undefined;
-  const reason = `streaming to ${harmed} would do harm on ${ctx.contract.release}`;
-  return isDeclared(ctx, testCase) ? needMissing('a provider that may be streamed to', reason) : notApplicable('not-declared', reason);
+/** A stream of a slower model costs as much time again, up to three times, and may block its node meanwhile. */
+const MAX_UNDECLARED_CHAT_MS = 10_000;
+
+/** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
+function* notStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Subject): Judging<Result | undefined> {
+  if (!isDeclared(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
+    return undeclared('global', 'no global identity is declared');
+  const risk = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
+  if (risk.kind === 'ended') return unlessUndeclared(risk.verdict, "a node's list of providers");
+  if (isDeclared(ctx, testCase)) return risk.value;
+  if (risk.value !== undefined) return notApplicable('not-declared', risk.value.reason);
+  const tookMs = (yield* plainChatOf(ctx, testCase, chat))?.durationMs ?? 0;
+  if (tookMs <= MAX_UNDECLARED_CHAT_MS) return undefined;
+  return notApplicable('not-declared', `${route.id} is slow, so it is streamed only with expect.streaming: true`);
+}
+
+/** The completed plain chat of a direct route, which must precede its stream anyway. */
+function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
+  const nodes = testCase.node === undefined ? probedNodes(ctx.cluster).map(({ id }) => id) : [testCase.node];
+  const sent = yield* together(nodes.map((node) => attempt(tried(ctx, { to: toNode(node), chat }))));
+  const completed = sent.flatMap((one) => (one.kind === 'value' && one.value.meaning?.code === 'completed' ? one.value.question : []));
+  return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
 
 /** A stream that did not complete: its own failure, or the chat's, which route-matrix judges. */
@@ -68,13 +85,10 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
 }
 
 /** Defects of what came, whatever its timing. */
-function* defectOf(ctx: CheckContext, testCase: TestCase, chat: Chat, { question: request, http }: Streamed): Judging<Result | undefined> {
+function defectOf({ question: request, http }: Streamed): Result | undefined {
   if (http.truncated)
     return unknown('inconclusive', 'the stream is longer than what is kept', [request.key], { because: 'body-too-large' });
-  const node = testCase.node ?? http.servedBy?.node ?? probedNodes(ctx.cluster)[0]?.id ?? '';
-  const types = yield* attempt(providerTypes(ctx, node, chat));
-  const [type = ''] = types.kind === 'value' ? types.value.values() : [];
-  const defects = ctx.contract.streamDefects(http.body, type);
+  const defects = streamDefects(http.body, request.chat?.mayEndEarly === true);
   return defects.length === 0
     ? undefined
     : fail('garbage', `the stream is truncated or malformed: ${defects.join(', ')}`, [request.key], { defects });
@@ -83,17 +97,21 @@ function* defectOf(ctx: CheckContext, testCase: TestCase, chat: Chat, { question
 /** What is known of the providers behind a route. */
 type Known = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
 
-function* judgeChat(ctx: CheckContext, testCase: TestCase, chat: Chat, known: Known): Judging<Result> {
-  const impossible = yield* notStreamable(ctx, testCase, chat);
-  if (impossible !== undefined) return withData(impossible, known);
+function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, known: Known): Judging<Result> {
+  const skipped = yield* notStreamed(ctx, testCase, subject);
+  if (skipped !== undefined) return withData(skipped, known);
+  const chat = asStream(subject);
   const streams = yield* attempt(
     testCase.node === undefined ? balancerStreams(ctx, chat) : nodeStreams(ctx, { node: testCase.node, chat }),
   );
   if (streams.kind === 'ended') return withData(unlessUndeclared(streams.verdict, 'a way to ask for a stream'), known);
   const { done, failed } = streams.value;
+  // Earlier versions streamed to fewer providers, so their records may lack a stream that no route declares.
+  if (done.length === 0 && failed?.data.because === 'not-asked' && !isDeclared(ctx, testCase))
+    return withData(notApplicable('not-declared', 'the run sent no such stream'), known);
   if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, known));
   for (const one of done) {
-    const defect = yield* defectOf(ctx, testCase, chat, one);
+    const defect = defectOf(one);
     if (defect !== undefined) return withData(defect, known);
   }
   return withData(yield* judgeTiming(ctx, testCase, chat, done), known);
@@ -106,5 +124,5 @@ export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Re
   const factors = yield* chatFactors(ctx, testCase, subject);
   const { provider, candidates } = factors;
   const known = { ...(provider === undefined ? {} : { provider }), ...(candidates === undefined ? {} : { candidates }) };
-  return { ...(yield* judgeChat(ctx, testCase, asStream(subject), known)), factors };
+  return { ...(yield* judgeChat(ctx, testCase, subject, known)), factors };
 }

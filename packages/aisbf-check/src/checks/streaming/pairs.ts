@@ -9,6 +9,7 @@ export interface StreamPair {
 
 /** Who streams over a route: all its identities where streaming is declared, one for a direct route that does not say, else nobody. */
 function streamers(ctx: CheckContext, { model, identities, expect }: Route): readonly string[] {
+  if (expect.status !== 200) return [];
   if (expect.streaming === true) return identities;
   const parsed = ctx.contract.parseModel(model);
   if (expect.streaming === false || parsed?.kind !== 'provider') return [];

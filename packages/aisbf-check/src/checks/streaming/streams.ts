@@ -36,18 +36,20 @@ function* streamsFrom(
   doubts: (done: readonly Streamed[]) => boolean,
 ): Judging<Streams> {
   const done: Streamed[] = [];
+  const again = (nth: string) =>
+    chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, mayEndEarly: first.chat?.mayEndEarly, nth });
   let request: HttpRequest | undefined = first;
   while (request !== undefined) {
     const result: TestResult<ChatKind> = yield* chatResult(ctx, request, {}, { status: 200, streaming: true });
     if (result.code === 'gateway-error' && done.length === 0) {
       // A second one shows whether a proxy refuses every stream, or failed once.
-      const control = chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, nth: 'control' });
+      const control = again('control');
       if (control !== undefined) yield* observe({ ...control, isOptional: true });
     }
     if (result.status !== 'pass') return { done, failed: result };
     done.push(timesOf(request, (yield* answered(request)).http));
     const goesOn = done.length < MAX_TRIES && doubts(done);
-    request = goesOn ? chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, nth: `again ${done.length}` }) : undefined;
+    request = goesOn ? again(`again ${done.length}`) : undefined;
   }
   return { done };
 }
