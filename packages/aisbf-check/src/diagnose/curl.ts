@@ -1,6 +1,7 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { type Place, placeOf } from '../cluster-file/place.js';
 import { curlProxy } from '../cluster-file/proxy-words.js';
+import { chatTimeouts, plainTimeouts } from '../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../model/probe-request.js';
 import type { Secret } from '../model/secret.js';
 import { shellQuote, shellSecret } from '../model/shell-quote.js';
@@ -70,7 +71,8 @@ export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asT
   if (place === undefined) return undefined;
   const { url, words: target } = curlTarget(place, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
-  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(cluster.limits.requestTimeoutMs / 1000)), ...target];
+  const { requestTimeoutMs } = request.chat === undefined ? plainTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
+  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(requestTimeoutMs.ms / 1000)), ...target];
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
   else if (request.method !== 'GET') words.push('-X', request.method);

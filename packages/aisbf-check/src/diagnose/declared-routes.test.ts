@@ -40,10 +40,10 @@ it.each([
   expect(said({ record, edits, cluster: { routes } })).toEqual([expect.stringMatching(/^warning: .*rovider alpha/)]);
 });
 
-it('one call that an overloaded provider rejects accuses no node', () => {
+it('one chat of a route that an overloaded provider rejects fails the run, and accuses no node', () => {
   const call: Where = (request, one) => overAlpha()(request, one) && http({ node: 'aisbf-3', identity: 'ops' })(request, one);
   expect(said({ edits: [instead(call, answered(500, { detail: 'Error code: 503 - The server is overloaded' }))] })).toEqual([
-    'warning: One call to provider alpha failed, and the others completed',
+    'error: One call to provider alpha failed, and the others completed',
   ]);
 });
 

@@ -1,4 +1,5 @@
-import { isEqual, memoize, once } from 'es-toolkit';
+import { isEqual, memoize, once, partition } from 'es-toolkit';
+import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
 import { gapsIn, isNarrowed } from '../record/gaps.js';
@@ -8,9 +9,11 @@ import type { Attribution } from './attribution.js';
 import { choose } from './choose.js';
 import { claimsAcross } from './claims-across.js';
 import { coverageFindingsOf } from './coverage.js';
+import { testsDeclaredRoute, withSeverityOfRoutes } from './declared-routes.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
 import { evidenceOf } from './evidence.js';
 import { failedRequest } from './failed-request.js';
+import { claimsForFlakyTests } from './flaky-tests.js';
 import { diagnoseAgain, type Selection } from './follow-up.js';
 import { casesNamed, failed, nodesOf, odd, unique } from './look.js';
 import { missingResults } from './missing-results.js';
@@ -25,7 +28,10 @@ import { allRules } from './rules/registry.js';
 import { narrowedTo, selectionFor } from './selection-for.js';
 import { diagnoseShard } from './shard-finding.js';
 import { withPattern } from './shown-patterns.js';
+import { claimsForSkippedRoutes } from './skipped-routes.js';
+import { withTimeouts } from './timeout-facts.js';
 import { applyWaivers } from './waivers.js';
+import { withoutCases } from './without-cases.js';
 
 function findingOf(view: RunView, claim: Claim, narrowed: (selection: Selection) => Claims): Finding {
   const { facts: _facts, ...finding } = claim.finding;
@@ -62,13 +68,26 @@ function withoutParts(view: RunView, chosen: readonly Claim[]): readonly Claim[]
   return [...claims, ...claimsOf(view, causes)];
 }
 
-/** The claims of pages and rules that account for what failed. */
-export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
+const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
+
+function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
+  const claimsFrom = (one: RunView): readonly Claim[] => rules.flatMap((rule) => rule.propose(one)).map((claim) => withAspects(one, claim));
+  return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
+}
+
+/** Chooses among claims that compete for the same failures. */
+function resolveClaims(view: RunView, proposed: readonly Claim[]): readonly Claim[] {
   const red = new Set(view.cells.filter(failed).map((testCase) => testCase.id));
   const open = new Set(view.cells.filter((testCase) => odd(testCase) && !failed(testCase)).map((testCase) => testCase.id));
-  const claimsFrom = (one: RunView): readonly Claim[] => rules.flatMap((rule) => rule.propose(one)).map((claim) => withAspects(one, claim));
-  const proposed = view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
   return withoutParts(view, withOneSource(view, choose(withoutOthersRest(view, withoutGuesses(view, proposed)), red, open)));
+}
+
+/** The claims of pages and rules that account for what failed. */
+export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
+  const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
+  const exclusive = proposedBy(view, exclusiveRules);
+  const rest = withoutCases(view, explainedBy(exclusive));
+  return [...exclusive, ...resolveClaims(rest, proposedBy(rest, otherRules))];
 }
 
 /** What a diagnosis claims. To locate what no rule explains takes longer than all rules, so it is done when somebody asks for it. */
@@ -78,10 +97,30 @@ interface Claims {
   readonly all: () => readonly Claim[];
 }
 
+/** Adds claims for the failed probes that no failed test case stands for: those that skipped a route, and those that passed at the second try. */
+function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const known = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
+  const explained = explainedBy(claims);
+  const forSkippedRoutes = claimsForSkippedRoutes(view, () => new Set([...explained, ...missingResults(view, known)]));
+  return [...claims, ...forSkippedRoutes, ...claimsForFlakyTests(view, explained)];
+}
+
 function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const byRules = claimsByRules(view, rules);
-  const explained = new Set(byRules.flatMap((claim) => claim.explains));
-  return { byRules, all: once(() => [...byRules, ...claimsOf(view, attributionsOf(view, explained))]) };
+  const all = once(() => {
+    const located = claimsOf(view, attributionsOf(view, explainedBy(byRules)));
+    return withHiddenFailures(
+      view,
+      [...byRules, ...located].map((claim) => withSeverityOfRoutes(view, claim)),
+    );
+  });
+  return { byRules, all };
+}
+
+/** A warning does not fail the run, so it cannot excuse a declared route that has no result. */
+function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
+  if (finding.severity !== 'warning' || finding.waived !== null) return cells;
+  return casesNamed(view, cells).flatMap((testCase) => (testsDeclaredRoute(view, testCase) && odd(testCase) ? [] : testCase.id));
 }
 
 /** The fewest checks that lead to a finding again. Undefined where it takes all, or where its rule knows a better way to show it. */
@@ -117,7 +156,7 @@ export function diagnoseFully(
   });
   const findings = applyWaivers(
     view.ctx.cluster,
-    [...claims.map((claim) => findingOf(view, withPattern(view, claim), narrowed)), ...coverageFindingsOf(view)],
+    [...claims.map((claim) => findingOf(view, withTimeouts(view, withPattern(view, claim)), narrowed)), ...coverageFindingsOf(view)],
     now,
     isNarrowed(view.record.started) || gapsIn(view.record).length > 0,
   );
@@ -137,7 +176,7 @@ export function diagnoseFully(
   );
   return {
     findings: [...findings].sort(bySeverity),
-    explained: new Set([...causes.flatMap(({ cells }) => cells), ...missingResults(view, causes)]),
+    explained: new Set([...causes.flatMap((cause) => excusedBy(view, cause)), ...missingResults(view, causes)]),
     causes,
   };
 }

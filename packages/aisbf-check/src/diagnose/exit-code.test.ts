@@ -71,7 +71,7 @@ describe('the exit code', () => {
     expect(codeOf(withCluster(view, cluster), failOn)).toBe(expected);
   });
 
-  it('a covered provider: what it withholds is accounted for: 0', () => {
+  it('a covered provider: the routes that were skipped for it have no result: 2', () => {
     const record = stored('provider-down-covered@alpha');
     // Without a route to alpha, that autoselect is not known to reach it, and the stored run held it back for alpha.
     const routes = record.started.cluster.routes.filter(
@@ -79,7 +79,7 @@ describe('the exit code', () => {
     );
     const { view } = diagnosedRerun({ record, cluster: { routes }, checks: checksNamed('node-health', 'route-matrix', 'latency', 'cost') });
     expect(view.cells.some(({ verdict }) => verdict.code === 'withheld')).toBe(true);
-    expect(codeOf(view)).toBe(0);
+    expect(codeOf(view)).toBe(2);
   });
 
   describe('of a check that is demanded', () => {

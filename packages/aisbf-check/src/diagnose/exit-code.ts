@@ -5,7 +5,8 @@ import type { Allowance, Effect } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import type { Severity } from '../model/test-case.js';
 import { gapsIn, isNarrowed } from '../record/gaps.js';
-import { casesOf } from './look.js';
+import { testsDeclaredRoute } from './declared-routes.js';
+import { casesOf, text } from './look.js';
 import type { JudgedCase, RunView } from './rule.js';
 
 export interface ExitCodeInput {
@@ -23,6 +24,12 @@ const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effe
 export const canPass = (check: Check, ctx: CheckContext): boolean =>
   check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
 
+/** A run that may spend must test every declared route, whatever `require:` names. */
+const checksOfDeclaredRoutes = (view: RunView): readonly string[] =>
+  view.ctx.cluster.allow.includes('spends')
+    ? view.cells.flatMap((testCase) => (testsDeclaredRoute(view, testCase) ? testCase.cell.check : []))
+    : [];
+
 /**
  * Ids of the checks that must be evaluated: those that `require:` names, with or without a subject; left out, those with a subject that can
  * pass with what is allowed. Checks that the run was narrowed away from are never required; an id that no check has always is.
@@ -31,7 +38,9 @@ export function requiredChecks(view: RunView, checks: readonly Check[]): readonl
   const { selection, unknownChecks = [] } = view.record.started;
   const selected = selection?.['check'];
   const isSelected = (id: string): boolean => selected === undefined || selected.length === 0 || selected.includes(id);
-  return (view.ctx.cluster.require ?? possibleChecks(view, checks)).filter((id) => isSelected(id) || unknownChecks.includes(id));
+  const { require } = view.ctx.cluster;
+  const required = require === undefined ? possibleChecks(view, checks) : [...new Set([...require, ...checksOfDeclaredRoutes(view)])];
+  return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
 }
 
 /** Those with a subject that can pass with what is allowed. */
@@ -93,9 +102,12 @@ export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
   return openCases(input).length > 0 || unmetChecks(view, checks).length > 0 ? 2 : 0;
 }
 
-/** Left out for want of a declaration, in a file that does not itself demand the check. */
-const isExcused = ({ cell, verdict }: JudgedCase, view: RunView): boolean =>
-  isUndeclared(verdict) && !(view.ctx.cluster.require ?? []).includes(cell.check);
+/** A missing declaration excuses a test case unless the file requires its check. A declared route is excused only if another identity calls it. */
+function isExcused(testCase: JudgedCase, view: RunView): boolean {
+  if (text(testCase, 'because') === 'not-a-caller') return true;
+  const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
+  return isUndeclared(testCase.verdict) && !isRequired && !testsDeclaredRoute(view, testCase);
+}
 
 /** Our own account may not look there: the finding that says so is about the cluster file, and the test case stays open. */
 const isDenied = ({ verdict }: JudgedCase): boolean => verdict.code === 'store-access' && verdict.data['class'] === 'store-denied';

@@ -73,6 +73,10 @@ function withOwnPrompt({ record }: RunView, request: HttpRequest): HttpRequest {
   return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(/(?<=aisbf-check )[0-9a-f]{20}/, nonce)) };
 }
 
+/** Returns the command that sends this chat again, with its own words. */
+export const repeatChat = (view: RunView, request: HttpRequest): string | undefined =>
+  curlOf(withOwnPrompt(view, request), view.ctx.cluster);
+
 /** A read whose status is fine, and whose body was malformed each time it was repeated. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const testCase = casesNamed(view, explains).find((one) => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of);

@@ -7,7 +7,7 @@ import type { JudgedCase, RunView } from './rule.js';
 
 /** A finding and the test cases that it accounts for. */
 interface Known {
-  readonly finding: Finding;
+  readonly finding: Pick<Finding, 'culprits' | 'severity'>;
   readonly cells: readonly CaseId[];
 }
 

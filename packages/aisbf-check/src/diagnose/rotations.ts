@@ -1,7 +1,7 @@
 import type { Member } from '../contracts/contract.js';
 import { responseView } from '../contracts/http-response.js';
 import { directChats, failed, failedWith, providersOf, text, texts } from './look.js';
-import type { RunView } from './rule.js';
+import type { JudgedCase, RunView } from './rule.js';
 
 /** Rotations as the nodes themselves list them, over all nodes that did; one entry for each node that lists one. */
 function listed(view: RunView): readonly (readonly Member[])[] {
@@ -27,12 +27,17 @@ export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: 
     return (named?.kind === 'provider' || named?.kind === 'user-provider') && named.id === provider ? id : [];
   });
 
+function respondersOf(testCase: JudgedCase): readonly string[] {
+  const responders = texts(testCase, 'responders');
+  return responders.length > 0 ? responders : providersOf(testCase);
+}
+
 /** Whether every declared route that may reach a provider has another one that is not broken, and none was seen to fail. */
 export const routesGoOn = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
   routesNaming(view, provider).length === 0 &&
   directChats(view)
     .filter((cell) => providersOf(cell).includes(provider))
-    .every((cell) => !failed(cell) && providersOf(cell).some((other) => other !== provider && !broken.has(other)));
+    .every((cell) => !failed(cell) && respondersOf(cell).some((other) => other !== provider && !broken.has(other)));
 
 /**
  * Whether routes go on without a provider: some rotation holds it, every rotation that does keeps another member that works, and no

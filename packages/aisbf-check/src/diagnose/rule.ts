@@ -58,5 +58,7 @@ export interface Claim {
 
 export interface Rule {
   readonly id: string;
+  /** True if the test cases that its claims explain say nothing about other components. Other rules do not see them. */
+  readonly isExclusive?: boolean;
   propose(view: RunView): readonly Claim[];
 }

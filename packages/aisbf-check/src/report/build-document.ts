@@ -13,6 +13,7 @@ import { coverageOf } from './coverage.js';
 import type { CheckSummary, Document } from './document.js';
 import { allowOptions, inconclusiveOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
+import { remarksOf } from './remarks.js';
 import { timingOf } from './timing-of.js';
 
 export interface DocumentOptions {
@@ -54,6 +55,8 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const summaries = summarizeChecks(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = gapsIn(view.record);
+  // A shard names no cause, so it cannot tell which failures have none.
+  const remarks = started.shard === undefined ? remarksOf(view, findings) : [];
   return {
     version: 1,
     cluster: started.cluster.name,
@@ -65,6 +68,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
     inconclusive: exitCode === 2 ? inconclusiveOf(view, checks, explained) : [],
+    ...(remarks.length === 0 ? {} : { remarks }),
     spent: neededBy(view.record),
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
     ...(proxy === undefined ? {} : { proxy }),

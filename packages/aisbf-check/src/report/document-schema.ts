@@ -119,6 +119,10 @@ export const documentSchema = z
     inconclusive: z
       .array(z.looseObject({ check: z.string(), testCases: count, reason: z.string(), hint: z.string() }))
       .describe('Required checks without a result: what an exit code of 2 comes from.'),
+    remarks: z
+      .array(z.string())
+      .exactOptional()
+      .describe('Observations that are no finding, such as a failed probe that changed no result.'),
     spent: z
       .looseObject({
         requests: count,

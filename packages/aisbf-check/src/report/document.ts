@@ -30,6 +30,8 @@ export interface Document {
   readonly coverage: Coverage;
   /** Required checks without a result: what an exit code of 2 comes from. */
   readonly inconclusive: readonly Inconclusive[];
+  /** Observations that are no finding, such as a failed probe that changed no result; left out where there are none. */
+  readonly remarks?: readonly string[];
   /** What several shards of a merged run sent counts once. */
   readonly spent: { readonly requests: number; readonly completions: number; readonly tokens?: number; readonly cost?: number };
   readonly record: string | null;

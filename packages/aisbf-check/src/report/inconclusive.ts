@@ -1,6 +1,7 @@
 import type { Check } from '../checks/core/check.js';
 import { isUndeclared } from '../checks/core/results.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
+import { testsDeclaredRoute } from '../diagnose/declared-routes.js';
 import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/exit-code.js';
 import type { JudgedCase, RunView } from '../diagnose/rule.js';
 import type { CaseId } from '../model/case-id.js';
@@ -19,12 +20,24 @@ export interface Inconclusive {
 /** `spends` as `--allow spends`, `mutates or spends` as `--allow mutates or --allow spends`. */
 export const allowOptions = (allow: string): string => `--allow ${allow.replaceAll(' or ', ' or --allow ').replaceAll(' and ', ',')}`;
 
+const ONCE_MORE = 'Run it again: another run may have a result.';
+
+/** The next step for each reason that a test case gives for having no result. Only reasons that pass with time say "run it again". */
 const HINTS: Readonly<Record<string, string>> = {
-  budget: 'Raise the budget in the cluster file, or narrow the run.',
+  budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
+  'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
+  'sweep-truncated': 'Raise limits.maxScannedKeys in the cluster file.',
+  'stream-may-harm': 'Set forceStream: true on the route to send the stream anyway, or remove its expect.streaming.',
+  'would-trip-cooldown': 'Repair what failed before it, or send it anyway with --allow harm.',
+  'known-slow': 'Repair the slow node, or leave it out with nodes[].drain.',
+  'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine has time to spare, or on another one.',
-  interrupted: 'Run it again and let it finish.',
-  'known-slow': 'Repair the slow node, then run it again.',
-  'would-trip-cooldown': 'Repair what failed before it, then run it again.',
+  interrupted: 'Run it again and let it finish. --timeout gives it longer.',
+  'used-before': 'Run it again when the window of rateLimit has passed.',
+  'others-used-the-token': ONCE_MORE,
+  'not-at-once': ONCE_MORE,
+  'own-clock-set': ONCE_MORE,
+  intermittent: ONCE_MORE,
 };
 
 const addOrDrop = (check: string): string => `Add that line to the cluster file, or take ${check} out of require.`;
@@ -39,14 +52,17 @@ function allowanceFor({ cell, verdict: { data } }: JudgedCase, view: RunView, ch
 
 function hintFor(open: JudgedCase, view: RunView, checks: readonly Check[]): string {
   const { cell, verdict } = open;
-  if (isUndeclared(verdict)) return addOrDrop(cell.check);
+  if (isUndeclared(verdict)) return testsDeclaredRoute(view, open) ? 'Add that line to the cluster file.' : addOrDrop(cell.check);
   const allow = allowanceFor(open, view, checks);
   if (allow !== undefined) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
   if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
   if (verdict.code === 'store-access') return 'Correct the account in the cluster file: aisbf-check doctor tests it.';
   const { because } = verdict.data;
   const known = typeof because === 'string' ? HINTS[because] : undefined;
-  return known ?? `Run it again; aisbf-check explain ${cell.check} says what the check needs.`;
+  if (known !== undefined) return known;
+  if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';
+  if (verdict.code === 'observer-failed') return ONCE_MORE;
+  return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} leaves it out.`;
 }
 
 function unmet({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {

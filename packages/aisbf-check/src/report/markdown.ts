@@ -131,7 +131,7 @@ function footer(view: RunView, { contract, exitCode, record }: Document): string
 export function renderMarkdown(view: RunView, document: Document): string {
   const live = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);
-  const problems = (view.record.ended?.problems ?? []).map((problem) => `- ${markdownText(problem)}`).join('\n');
+  const notes = [...(document.remarks ?? []).map((remark) => `Remark: ${remark}`), ...(view.record.ended?.problems ?? [])];
   const blocks = [
     `## aisbf-check ${markdownText(document.cluster)}: ${HEADLINE[document.verdict]}`,
     markdownText(singleNodeText(view)),
@@ -141,7 +141,7 @@ export function renderMarkdown(view: RunView, document: Document): string {
     folded('Results by check and node', [renderGrid(view), renderConvergence(view)]),
     folded('Not tested, and why', [renderOpenChecks(document)]),
     renderCases(view),
-    problems,
+    notes.map((note) => `- ${markdownText(note)}`).join('\n'),
     footer(view, document),
   ];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;

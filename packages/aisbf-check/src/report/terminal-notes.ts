@@ -48,6 +48,9 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
   return `  ${style.dim('flaky'.padEnd(14))} ${wrap(`${first.id}: ${first.verdict.reason}${more}`, width, 17)}`;
 }
 
+export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>
+  remarks.map((remark) => `  ${style.dim('remark'.padEnd(14))} ${wrap(remark, width, 17)}`).join('\n');
+
 export function renderDrained(view: RunView): string {
   const drained = view.ctx.cluster.nodes.flatMap(({ id, drain }) =>
     drain === undefined ? [] : [`${id} until ${drain.expires} (${drain.reason})`],

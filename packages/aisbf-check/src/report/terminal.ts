@@ -18,6 +18,7 @@ import {
   renderOpenChecks,
   renderProblems,
   renderProxy,
+  renderRemarks,
   renderSkipped,
   renderSpread,
 } from './terminal-notes.js';
@@ -97,7 +98,13 @@ function renderResult({ view, document, style, width }: Report, { full, brief }:
 }
 
 const renderNotes = ({ view, document, style, width }: Report): string =>
-  lines(renderSpread(document, style, width), renderFlaky(view, style, width), renderDrained(view), renderProblems(view, style, width));
+  lines(
+    renderSpread(document, style, width),
+    renderFlaky(view, style, width),
+    renderRemarks(document, style, width),
+    renderDrained(view),
+    renderProblems(view, style, width),
+  );
 
 function renderEnd({ view, document, additions, style, width }: Report): string {
   const single = singleNodeOf(view);

@@ -1,7 +1,8 @@
 import type { Suspect } from '../../model/finding.js';
 import { apartFromOverpriced, controlsOf, type Standing, standings, streamControlsOf } from '../controls.js';
+import { routesOver } from '../declared-routes.js';
 import type { NamedFinding } from '../findings/named-finding.js';
-import { errorsInTheirWords } from '../in-their-words.js';
+import { errorsInTheirWords, inTheirWords } from '../in-their-words.js';
 import { failed, failedWith, nodesOf, plural, unique } from '../look.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
 import { sickNodes } from '../node-states.js';
@@ -37,26 +38,31 @@ function providerClaim(view: RunView, one: Standing, broken: ReadonlySet<string>
   const id = findingOf(one.codes);
   const covered = id === 'provider-down' && isCovered(view, one.provider, broken);
   const routes = routesNaming(view, one.provider);
-  const cause = causeIn(failedCallsTo(view, one.provider));
-  const isSpared = routesGoOn(view, one.provider, broken);
+  const failures = failedCallsTo(view, one.provider);
+  const cause = causeIn(failures);
+  // A node counts an empty completion as a success, so no rotation moves on to another member.
+  const isEmpty = failures.length > 0 && failures.every(({ reading }) => reading.meaning.isEmpty === true);
+  const isSpared = !isEmpty && routesGoOn(view, one.provider, broken);
+  const unnamed: NamedFinding = isEmpty ? { id: 'provider-malformed-responses', variant: 'empty' } : nameOf(id, covered, isSpared, routes);
+  const dependent = routesOver(view, [one.provider]).filter((route) => !routes.includes(route));
+  const errorsOfCases = errorsInTheirWords(view, overProvider(view, one.provider).filter(failed));
+  const errors = errorsOfCases.length > 0 || failures.length === 0 ? errorsOfCases : [`responses: ${inTheirWords(failures)}`];
   const nodes = nodesOf(view);
   const single = one.failing.length === 1 && (one.cooling.length > 0 || nodes.length === 1);
   return makeClaim('provider', {
-    finding:
-      cause === undefined
-        ? nameOf(id, covered, isSpared, routes)
-        : { id: 'provider-rejects-calls', variant: cause === 'quota' ? undefined : cause },
+    finding: cause === undefined ? unnamed : { id: 'provider-rejects-calls', variant: cause === 'quota' ? undefined : cause },
     isHarmless: isSpared,
     suspects: [suspect(one.provider)],
     facts: [
       id === 'provider-too-expensive'
         ? `probed directly, ${one.provider} exceeds the cost limit through ${plural(one.failing.length, 'node')}, and stays below it through none`
         : `probed directly, ${one.provider} fails through ${plural(one.failing.length, 'node')} and completes through none (${codeList(one.codes)})`,
-      ...errorsInTheirWords(view, overProvider(view, one.provider).filter(failed)),
-      ...(cause === 'model' ? [`requested: ${modelsOf(failedCallsTo(view, one.provider)).join(', ')}`] : []),
+      ...(isEmpty ? [`${plural(failures.length, 'response')} had status 200 and no text, no tool call and no reason for that`] : errors),
+      ...(cause === 'model' ? [`requested: ${modelsOf(failures).join(', ')}`] : []),
       ...(one.cooling.length > 0 ? [`${one.cooling.join(', ')}: in cooldown`] : []),
       ...(covered ? ['every rotation over it has another member that works'] : []),
       ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
+      ...(dependent.length > 0 ? [`declared routes that may reach it: ${dependent.join(', ')}`] : []),
     ],
     explains: overProvider(view, one.provider),
     ...(single ? { attribution: 'aliased' as const, rivals: one.failing.map((node) => [nodeSuspect(node), suspect(one.provider)]) } : {}),

@@ -7,19 +7,27 @@ import { clientRefused } from './client-refused.js';
 import { credentials } from './credentials.js';
 import { everyChatFails } from './every-chat-fails.js';
 import { inventory } from './inventory.js';
+import { missingRole } from './missing-role.js';
 import { nodeProxy } from './node-proxy.js';
 import { provider } from './provider.js';
 import { providerDisabled } from './provider-disabled.js';
 import { providerIntermittent } from './provider-intermittent.js';
 import { providerUnavailable } from './provider-unavailable.js';
+import { queuedRequests } from './queued-requests.js';
+import { releaseDefects } from './release-defects.js';
 import { releaseTooOld } from './release-too-old.js';
 import { rotationMembers } from './rotation-members.js';
 import { stoppedResponding } from './stopped-responding.js';
 import { unknownMembers } from './unknown-members.js';
+import { unmetExpectations } from './unmet-expectations.js';
 import { unreachable } from './unreachable.js';
 
 /** Every rule, in the order in which equals are preferred. */
 export const allRules: readonly Rule[] = [
+  missingRole,
+  unmetExpectations,
+  releaseDefects,
+  queuedRequests,
   ...pageRules,
   certificates,
   unreachable,

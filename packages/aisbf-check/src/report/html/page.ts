@@ -75,7 +75,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${RESULT[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
 <body>${summary(assessment)}
 <main>${[...live, ...waived].map((finding) => findingSection(finding, document.record))}
-${sections.map((section) => raw(section))}
+${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}
 <h2>Checks</h2>${gridTable(view)}
 ${differencesOf(view)}
 ${timelinePicture(view)}

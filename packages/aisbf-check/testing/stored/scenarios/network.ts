@@ -166,7 +166,7 @@ const balancer: readonly Scenario[] = [
   edited('streams of a node lack their end, through the balancer too', 'node-cuts-streams: node aisbf-3', {
     checks: BALANCER,
     edits: [http({ node: 'aisbf-3' }), http({ balancer: 'aisbf-3' })].map((where) =>
-      patched(both(where, isStream), ({ body }) => ({ body: body.replace('data: [DONE]', '') })),
+      patched(both(where, isStream), ({ body }) => ({ body: body.replace(/^data: (\[DONE\]|.*"stop".*)$/gm, '') })),
     ),
   }),
   edited('only the balancer responds', 'nothing-responds: everything *', {

@@ -1,0 +1,52 @@
+import { readResponse } from '../contracts/reading.js';
+import type { Finding, Suspect } from '../model/finding.js';
+import type { Observation } from '../model/observation.js';
+import { passed } from './look.js';
+import type { JudgedCase, RunView } from './rule.js';
+
+/** True if a probe got no response, a server error, or a chat response from a provider that is no completion. */
+export function isFailedProbe({ question, outcome }: Observation): boolean {
+  if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
+  if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
+  if (outcome.answer.status >= 500) return true;
+  if (question.chat === undefined) return false;
+  const { code, reachedProvider } = readResponse(question, outcome).meaning;
+  return reachedProvider && code !== 'completed';
+}
+
+function concerns({ factor, level }: Suspect, { question }: Observation): boolean {
+  const { node, identity, provider, candidates = [], entry } = question.factors;
+  if (factor === 'node') return node === level || entry === 'balancer';
+  if (factor === 'entry') return entry === 'balancer';
+  if (factor === 'provider') return provider === level || candidates.includes(level);
+  if (factor === 'identity') return identity === level;
+  // Any request may need a store.
+  return factor === 'store' || factor === 'everything';
+}
+
+/** The test of the nodes' grants writes within a read-only transaction, and this error is its good result. */
+const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
+
+/** True if a healthy cluster fails the probe in this way. */
+function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Observation): boolean {
+  if (outcome.kind === 'unanswered') return question.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
+  // Released nodes reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
+  return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
+}
+
+const isExpectedStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
+  ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
+
+/** Returns the failed probes that no finding is about, and that no failed or inconclusive test case reports. */
+export function unreportedFailures(view: RunView, findings: readonly Finding[]): readonly Observation[] {
+  const failures = [...view.seen.all()].filter((observation) => isFailedProbe(observation) && !isMeantToFail(view, observation));
+  if (failures.length === 0) return [];
+  const isPrinted = ({ verdict: { status } }: JudgedCase): boolean => status === 'fail' || (status === 'unknown' && findings.length > 0);
+  const reported = new Set(
+    view.cells
+      .filter((testCase) => isPrinted(testCase) || (passed(testCase) && isExpectedStatus(view, testCase.cell.route)))
+      .flatMap(({ verdict }) => verdict.evidence),
+  );
+  const suspects = findings.filter(({ severity }) => severity !== 'warning').flatMap(({ culprits }) => culprits);
+  return failures.filter((failure) => !reported.has(failure.question.key) && !suspects.some((suspect) => concerns(suspect, failure)));
+}

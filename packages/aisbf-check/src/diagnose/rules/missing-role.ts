@@ -1,0 +1,39 @@
+import { isBlocked } from '../consequences.js';
+import { inFull } from '../findings/suspect-names.js';
+import { casesOf, failedWith, groupedBy, identityOf, plural, unique } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+
+function modelOf({ ctx: { cluster, contract } }: RunView, routeId: string): string {
+  const model = contract.parseModel(cluster.routes.find(({ id }) => id === routeId)?.model ?? '');
+  return model === undefined ? routeId : `${model.kind} ${model.id}`;
+}
+
+function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]): Claim {
+  const routes = unique(denied.flatMap(({ cell }) => cell.route ?? []));
+  const models = unique(routes.map((route) => modelOf(view, route)));
+  const [firstModel = ''] = models;
+  const username = identityOf(view, identity)?.username ?? identity;
+  const skipped = view.cells.filter(
+    (testCase) => testCase.cell.identity === identity && routes.includes(testCase.cell.route ?? '') && isBlocked(testCase),
+  );
+  return makeClaim('missing-role', {
+    finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
+    suspects: [{ factor: 'identity', level: identity }],
+    facts: [
+      `the nodes accept the token of ${identity} and list ${inFull(models)}, but report ${models.length === 1 ? 'it' : 'them'} as unknown below /api/u/${username}`,
+      `declared routes: ${routes.join(', ')}`,
+    ],
+    explains: [...denied, ...skipped],
+  });
+}
+
+/** Finds users who must call a global route and lack the role admin. */
+export const missingRole: Rule = {
+  id: 'missing-role',
+  isExclusive: true,
+  propose(view) {
+    const denied = casesOf(view, 'route-matrix').filter((testCase) => failedWith(testCase, 'role-missing'));
+    return [...groupedBy(denied, ({ cell }) => cell.identity)].map(([identity, cases]) => claimFor(view, identity, cases));
+  },
+};

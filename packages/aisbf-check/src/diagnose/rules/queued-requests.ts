@@ -1,0 +1,105 @@
+import type { Observation } from '../../model/observation.js';
+import { SLOW_MS } from '../../patterns/slowness.js';
+import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
+import {
+  type BlockingProvider,
+  blockingProviders,
+  endMsOf,
+  type HttpObservation,
+  isOnSeveralNodes,
+  mayHaveMet,
+  placeOf,
+  wasSentOverHttp,
+} from '../blocking-providers.js';
+import { count, failedWith, plural, providersOf } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import { observationsOf, restsOnTime } from '../observer/time-verdicts.js';
+import { overProvider } from '../over-provider.js';
+import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+
+/** After a node goes on, it needs at most this long for the requests that were queued. */
+const CATCH_UP_MS = 2000;
+/** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
+const MAX_QUEUED_CALLS = 4;
+
+const GATEWAY_TIMEOUT = 504;
+
+/** True if the test case failed, or passed only at the second try, because a response came late or not at all. */
+const wasDelayed = (testCase: JudgedCase): boolean =>
+  restsOnTime(testCase) ||
+  testCase.verdict.flaky === true ||
+  (failedWith(testCase, 'gateway-error') && count(testCase, 'status') === GATEWAY_TIMEOUT);
+
+const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answered';
+
+/** Returns a test for whether a late request stood in the queue of a node that waited for one of these providers. */
+function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late: HttpObservation) => boolean {
+  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+  const providers = blockers.map(({ provider }) => provider);
+  const slowCalls = sent.filter(
+    ({ question, durationMs }) =>
+      durationMs >= SLOW_CHAT_MS &&
+      question.chat !== undefined &&
+      [question.factors.provider, ...(question.chat.providers ?? [])].some((id) => providers.includes(id ?? '')),
+  );
+  // If the provider responds through some nodes, a call that is lost on another node is that node's own failure.
+  const ownCalls = slowCalls.some(isAnswered) ? slowCalls.filter(isAnswered) : slowCalls;
+  const waitedForOwnCall = (late: HttpObservation): boolean =>
+    ownCalls.some((call) => mayHaveMet(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
+  // Applications call the provider too. Their calls show as standstills that no chat of this run explains, on more than one node.
+  const isSlowRoot = ({ question, durationMs }: HttpObservation): boolean =>
+    question.path === view.ctx.contract.endpoints.root.path && durationMs >= SLOW_CHAT_MS;
+  const otherStandstills = sent.filter(
+    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRoot(late)) && !waitedForOwnCall(late),
+  );
+  const hasOtherCallers = isOnSeveralNodes(view, otherStandstills);
+  const longestCallMs = Math.max(...blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs)));
+  const quickPlaces = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_MS).map(placeOf));
+  const leftNodeResponsive = (late: HttpObservation): boolean =>
+    late.sideProbe !== undefined && !showsStandstill(late) && late.sideProbe.atMs + late.sideProbe.waitedMs + CATCH_UP_MS < endMsOf(late);
+  const waitedForOtherCall = (late: HttpObservation): boolean =>
+    hasOtherCallers && late.durationMs <= MAX_QUEUED_CALLS * longestCallMs && !leftNodeResponsive(late);
+  return (late) => quickPlaces.has(placeOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
+}
+
+const seconds = (ms: number): string => (ms / 1000).toFixed(1);
+
+function describe({ provider, calls }: BlockingProvider): string {
+  const standstills = calls.filter(showsStandstill);
+  const shortestMs = Math.min(...calls.map(({ durationMs }) => durationMs));
+  const longestWaitMs = Math.max(...standstills.map(({ sideProbe }) => sideProbe?.waitedMs ?? 0));
+  return `every chat over ${provider} took ${seconds(shortestMs)} s or more; beside ${standstills.length} of them GET / waited up to ${seconds(longestWaitMs)} s`;
+}
+
+function propose(view: RunView): readonly Claim[] {
+  const delayed = view.cells.filter(wasDelayed);
+  const blockers = delayed.length === 0 ? [] : blockingProviders(view);
+  if (blockers.length === 0) return [];
+  const providers = blockers.map(({ provider }) => provider);
+  const stoodInQueue = queueTest(view, blockers);
+  const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
+  const victims = delayed.filter((testCase) => {
+    const late = observationsOf(testCase, view.seen).filter((observation) => observation.durationMs >= SLOW_MS);
+    return (
+      !reachesBlocker(testCase) && late.length > 0 && late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation))
+    );
+  });
+  if (victims.length === 0) return [];
+  const ownCases = providers.flatMap((provider) => overProvider(view, provider));
+  return [
+    makeClaim('queued-requests', {
+      finding: { id: 'provider-slow', variant: 'blocks-nodes' },
+      // The diagnosis raises it to an error if a declared route failed.
+      isHarmless: true,
+      suspects: providers.map((level) => ({ factor: 'provider', level })),
+      facts: [
+        ...blockers.map(describe),
+        `${plural(victims.length, 'other test')} waited in the queue of such a node, which says nothing about what they test`,
+      ],
+      explains: [...ownCases.filter((testCase) => testCase.verdict.status !== 'fail'), ...delayed.filter(reachesBlocker), ...victims],
+    }),
+  ];
+}
+
+/** Finds requests that were late only because their node stood still for a slow provider (docs/internals/aisbf 12.B 11). */
+export const queuedRequests: Rule = { id: 'queued-requests', isExclusive: true, propose };

@@ -1,0 +1,115 @@
+import { responseView } from '../../contracts/http-response.js';
+import { failsEveryChat } from '../../contracts/provider-types.js';
+import { isBlocked } from '../consequences.js';
+import { routesOver } from '../declared-routes.js';
+import { briefly } from '../findings/suspect-names.js';
+import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
+import { inTheirWords } from '../in-their-words.js';
+import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import { overProvider } from '../over-provider.js';
+import { callsTo } from '../provider-calls.js';
+import { routesGoOn } from '../rotations.js';
+import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+
+const RULE = 'release-defects';
+
+/** Python's error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
+const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
+
+/** Returns the type of each provider on which all nodes that list it agree. */
+function providerTypes(view: RunView): ReadonlyMap<string, string> {
+  const { contract } = view.ctx;
+  const listed = nodesOf(view).flatMap((node) => {
+    const listing = exchangesWith(view, node).find(
+      ({ request, http }) => request.path === contract.endpoints.providers.path && http.status === 200,
+    );
+    return listing === undefined ? [] : [...contract.providersOf(responseView(listing.http).json)];
+  });
+  return new Map(
+    [...groupedBy(listed, ([provider]) => provider)].flatMap(([provider, entries]) => {
+      const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
+      return type === undefined || otherType !== undefined ? [] : [[provider, type] as const];
+    }),
+  );
+}
+
+function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
+  const { contract } = view.ctx;
+  const showsDefect = (provider: string): boolean => {
+    const codes = callsTo(view, provider).map(({ reading }) => reading.meaning.code);
+    return codes.includes('internal-error') && !codes.includes('completed');
+  };
+  const broken = [...types].filter(([provider, type]) => failsEveryChat(contract, type) && showsDefect(provider));
+  if (broken.length === 0) return [];
+  const providers = broken.map(([provider]) => provider);
+  const brokenTypes = unique(broken.map(([, type]) => type)).toSorted();
+  const errors = providers
+    .flatMap((provider) => callsTo(view, provider))
+    .filter(({ reading }) => reading.meaning.code === 'internal-error');
+  const routes = routesOver(view, providers);
+  return [
+    makeClaim(RULE, {
+      finding: { id: 'release-defect', values: { release: contract.release, types: briefly(brokenTypes) } },
+      isHarmless: providers.every((provider) => routesGoOn(view, provider, new Set(providers))),
+      suspects: providers.map((level) => ({ factor: 'provider', level })),
+      facts: [
+        `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
+        `responses: ${inTheirWords(errors)}`,
+        ...(routes.length > 0 ? [`declared routes that failed or were skipped for it: ${routes.join(', ')}`] : []),
+      ],
+      explains: providers.flatMap((provider) => overProvider(view, provider)),
+    }),
+  ];
+}
+
+function brokenUserRoutes(view: RunView): readonly Claim[] {
+  const { quirks, release } = view.ctx.contract;
+  const isBrokenKind = (testCase: JudgedCase): boolean =>
+    (text(testCase, 'kind') === 'user-rotation' && quirks.has('user-rotation-fails')) ||
+    (text(testCase, 'kind') === 'user-autoselect' && quirks.has('user-autoselect-fails'));
+  const cases = casesOf(view, 'route-matrix').filter(isBrokenKind);
+  const errors = cases.filter((testCase) => failedWith(testCase, 'internal-error'));
+  if (errors.length === 0 || cases.some(passed)) return [];
+  const routes = unique(errors.flatMap(({ cell }) => cell.route ?? []));
+  return [
+    makeClaim(RULE, {
+      finding: { id: 'release-defect', variant: 'user-routes', values: { release } },
+      suspects: routes.map((level) => ({ factor: 'route', level })),
+      facts: [`responses: ${inTheirWords(errors.flatMap((testCase) => decisiveExchange(view, testCase) ?? []))}`],
+      explains: [...errors, ...view.cells.filter((testCase) => routes.includes(testCase.cell.route ?? '') && isBlocked(testCase))],
+    }),
+  ];
+}
+
+function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
+  const { quirks, release } = view.ctx.contract;
+  if (!quirks.has('ollama-streams-harm')) return [];
+  const failures = casesOf(view, 'route-matrix').filter((testCase) => {
+    const exchange = failed(testCase) ? decisiveExchange(view, testCase) : undefined;
+    return exchange?.request.chat?.stream === true && exchange.http.body.includes(OLLAMA_STREAM_ERROR);
+  });
+  const providers = unique(failures.flatMap(providersOf)).filter((provider) => types.get(provider) === 'ollama');
+  if (providers.length === 0) return [];
+  return [
+    makeClaim(RULE, {
+      finding: { id: 'release-defect', variant: 'ollama-streams', values: { release } },
+      suspects: providers.map((level) => ({ factor: 'provider', level })),
+      facts: [
+        `${plural(failures.length, 'stream')} failed with "${OLLAMA_STREAM_ERROR}", which puts the provider into cooldown on all nodes`,
+      ],
+      explains: providers.flatMap((provider) => overProvider(view, provider)),
+    }),
+  ];
+}
+
+/** Finds chats that failed exactly as a measured defect of the nodes' release makes them fail. */
+export const releaseDefects: Rule = {
+  id: RULE,
+  isExclusive: true,
+  propose(view) {
+    if (casesOf(view, 'route-matrix').every(passed)) return [];
+    const types = providerTypes(view);
+    return [...brokenProviderTypes(view, types), ...brokenUserRoutes(view), ...brokenOllamaStreams(view, types)];
+  },
+};

@@ -1,0 +1,69 @@
+import { isBlocked } from '../consequences.js';
+import { repeatChat } from '../failed-request.js';
+import { decisiveExchange } from '../gateway-responses.js';
+import { casesOf, failed, groupedBy, passed, text, unique } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+
+const MAX_EXAMPLES = 2;
+
+const isUnmet = (testCase: JudgedCase): boolean => failed(testCase) && text(testCase, 'unmet') !== undefined;
+
+/** True if the identity's chats miss the expectation on every node that gave a well-formed response. */
+function failsAlike(casesOfIdentity: readonly JudgedCase[]): boolean {
+  const direct = casesOfIdentity.filter(({ cell }) => cell.entry === 'direct');
+  return direct.some(isUnmet) && !direct.some(passed);
+}
+
+function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
+  return [...groupedBy(cases, (testCase) => text(testCase, 'unmet'))].flatMap(([key, unmet]) => {
+    const expected = String(unmet[0]?.verdict.data['expected']);
+    const received = unique(unmet.flatMap((testCase) => text(testCase, 'received') ?? []));
+    const more = received.length > MAX_EXAMPLES ? ` and ${received.length - MAX_EXAMPLES} more` : '';
+    return [
+      `expected: ${key === 'content' ? `content that matches ${expected}` : `${key} ${expected}`}`,
+      `received: ${received.slice(0, MAX_EXAMPLES).join(', ')}${more}`,
+    ];
+  });
+}
+
+function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): readonly Claim[] {
+  const byIdentity = groupedBy(cases, ({ cell }) => cell.identity);
+  const affected = [...byIdentity.values()].filter(failsAlike).flat();
+  const unmet = affected.filter(isUnmet);
+  const [first] = unmet;
+  if (first === undefined) return [];
+  const identities = unique(unmet.flatMap(({ cell }) => cell.identity ?? []));
+  const skippedLimits = view.cells.filter(
+    (testCase) =>
+      testCase.cell.route === route &&
+      testCase.cell.check !== 'route-matrix' &&
+      identities.includes(testCase.cell.identity ?? '') &&
+      isBlocked(testCase),
+  );
+  const request = decisiveExchange(view, first)?.request;
+  const claim = makeClaim('unmet-expectations', {
+    finding: {
+      id: 'route-expectation-fails',
+      values: { key: unique(unmet.flatMap((testCase) => text(testCase, 'unmet') ?? [])).join(' and ') },
+    },
+    suspects: [{ factor: 'route', level: route }],
+    facts: [...expectedAndReceived(unmet), ...(identities.length < byIdentity.size ? [`it fails as ${identities.join(', ')}`] : [])],
+    next: request && repeatChat(view, request),
+    explains: [...unmet, ...skippedLimits],
+  });
+  // A node that has not responded yet may still meet the expectation, so the finding is not certain before that.
+  const pending = affected.filter((testCase) => text(testCase, 'because') === 'interrupted');
+  return [{ ...claim, restsOn: [...unmet, ...pending].map(({ id }) => id) }];
+}
+
+/** Finds routes whose well-formed responses miss their `expect` on every node. No component is at fault for that. */
+export const unmetExpectations: Rule = {
+  id: 'unmet-expectations',
+  isExclusive: true,
+  propose(view) {
+    const cases = casesOf(view, 'route-matrix');
+    if (!cases.some(isUnmet)) return [];
+    return [...groupedBy(cases, ({ cell }) => cell.route)].flatMap(([route, casesOfRoute]) => claimsFor(view, route, casesOfRoute));
+  },
+};
