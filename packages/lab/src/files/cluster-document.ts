@@ -51,7 +51,7 @@ export interface ClusterDocument {
     readonly id: string;
     readonly model: string;
     readonly identities: readonly string[];
-    readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
+    readonly expect: { readonly status: number; readonly maxLatencyMs?: number; readonly maxTokens: number };
   }[];
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
   readonly allow: readonly string[];

@@ -11,6 +11,7 @@ import { redisServers } from './catalogue/redis-servers.js';
 import { releases } from './catalogue/releases.js';
 import { sidecars } from './catalogue/sidecars.js';
 import { sizes } from './catalogue/sizes.js';
+import { slowModels } from './catalogue/slow-models.js';
 import { surroundings } from './catalogue/surroundings.js';
 import { switchedOff } from './catalogue/switched-off.js';
 import { traffic } from './catalogue/traffic.js';
@@ -24,6 +25,7 @@ export const variationGroups: readonly VariationGroup[] = [
   traffic,
   caches,
   providers,
+  slowModels,
   switchedOff,
   sidecars,
   sizes,

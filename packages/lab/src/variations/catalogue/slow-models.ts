@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { omit } from 'es-toolkit';
+import { tokenOf } from '../../files/secrets.js';
+import type { Lab } from '../../lab.js';
+import { declare } from '../changes.js';
+import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from '../proofs/application.js';
+import type { Site, Variation, VariationGroup, VariationProof } from '../variation.js';
+
+const BLOCKING_MS = 13_000;
+/** The proof sends its second request this long after the chat, so that the node already waits for the provider. */
+const HEAD_START_MS = 2000;
+
+/** Makes a provider slow, and removes the latency limit of the route that calls it. */
+async function slowDown(site: Site, provider: string, routeId: string, ms: number): Promise<void> {
+  const { lab, onRevert } = site;
+  const name = lab.spec.routes.find(({ id }) => id === routeId)?.name;
+  await lab.upstreams.behave(provider, { kind: 'slow', ms });
+  onRevert(() => lab.upstreams.behave(provider, { kind: 'answer' }));
+  declare(site, (document) => ({
+    ...document,
+    routes: document.routes.map((route) => (route.id === name ? { ...route, expect: omit(route.expect, ['maxLatencyMs']) } : route)),
+  }));
+}
+
+async function durationOf(request: Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await request;
+  return Math.round(performance.now() - startMs);
+}
+
+const takesAtLeast = (ms: number): VariationProof => ({
+  text: `a chat over bob's own provider takes ${ms / 1000} s`,
+  async run({ lab }) {
+    const request = { token: tokenOf(lab.secrets, 'bob'), json: newChat('user-provider/bob-home') };
+    const tookMs = await durationOf(sendAsApplication(entryOf(lab), '/api/u/bob/chat/completions', request));
+    return { inForce: tookMs >= ms, seen: `it took ${tookMs} ms` };
+  },
+});
+
+const slowModel = (id: string, seconds: number): Variation => ({
+  id,
+  title: `a model takes ${seconds} s, and its route declares no latency limit`,
+  unsteady: true,
+  apply: (site) => slowDown(site, 'bob-home', 'bob-own', seconds * 1000),
+  // These limit every request to less than the model takes, so the cluster is not healthy for its route.
+  excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
+  proof: takesAtLeast(seconds * 1000),
+});
+
+const firstNodeOf = (lab: Lab): Address => lab.cluster.current().nodes[0] ?? entryOf(lab);
+
+const blocksItsNode: VariationProof = {
+  text: '`GET /` waits while a chat over beta is under way on the same node',
+  async run({ lab }) {
+    const node = firstNodeOf(lab);
+    const chat = sendAsApplication(node, CHAT_PATH, { token: lab.secrets.own, json: newChat('beta/chat-model') });
+    await Promise.race([chat, sleep(HEAD_START_MS, undefined, { ref: false })]);
+    const [waitedMs] = await Promise.all([durationOf(sendAsApplication(node, '/')), chat]);
+    return { inForce: waitedMs >= BLOCKING_MS / 2, seen: `GET / waited ${waitedMs} ms` };
+  },
+};
+
+/** Leaves beta one direct route with one caller: every further chat over it would stop a node for 13 s more. */
+function callBetaOnlyDirectly(site: Site): void {
+  const nameOf = (routeId: string) => site.lab.spec.routes.find(({ id }) => id === routeId)?.name;
+  const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
+  declare(site, (document) => ({
+    ...document,
+    routes: document.routes
+      .filter(({ id }) => !rotationsOverBeta.includes(id))
+      .map((route) => (route.id === nameOf('direct-beta') ? { ...route, identities: route.identities.slice(0, 1) } : route)),
+  }));
+}
+
+export const slowModels: VariationGroup = {
+  title: 'Real models are slow',
+  variations: [
+    slowModel('slow-model', 13),
+    slowModel('very-slow-model', 40),
+    {
+      id: 'model-blocks-node',
+      title: 'a model takes 13 s, and a node serves nobody while it waits for it',
+      unsteady: true,
+      async apply(site) {
+        await slowDown(site, 'beta', 'direct-beta', BLOCKING_MS);
+        callBetaOnlyDirectly(site);
+      },
+      maySay: 'provider-slow',
+      // Only beta can stream, and a run does not stream a slow route unless it is declared.
+      masks: ['balancer-buffers-streams', 'balancer-cuts-streams', 'node-buffers-streams', 'node-cuts-streams'],
+      excludes: [
+        'balancer-gives-up-early',
+        'node-flaps',
+        'node-restarts',
+        'provider-down',
+        'provider-down-covered',
+        'provider-slow',
+        'provider-rate-limits',
+        'provider-garbles',
+        'provider-too-expensive',
+        'route-missing',
+      ],
+      proof: blocksItsNode,
+    },
+  ],
+};
