@@ -2,10 +2,12 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { allChecks, assessOnItsDay, readRecord } from 'aisbf-check';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../packages/lab/src/variations/programs.js';
 import { allVariations } from '../../packages/lab/src/variations/registry.js';
+import { brokenVerdictRules } from '../../tools/corpus/verdict-rules.js';
 import { drawn } from '../support/drawn.js';
 import { scenarioSeed } from '../support/scenario-seed.js';
 
@@ -36,6 +38,8 @@ it(`healthy clusters pass, and the score resumes on their records (${ids.join(',
   const record = join(folder, `${ids[0]}.ndjson`);
 
   expect(await score('--seed', String(seed), '--jobs', '1', ...ids.flatMap((id) => ['--variation', id]))).toMatchObject(allRight);
+
+  for (const id of ids) expect(brokenVerdictRules(assessOnItsDay(await readRecord(join(folder, `${id}.ndjson`)), allChecks))).toEqual([]);
 
   const { mtimeMs } = await stat(record);
   expect(await score()).toMatchObject(allRight);

@@ -4,6 +4,7 @@ import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { eventsIn } from './pack.js';
 import type { InForce, Said } from './stored.js';
+import { brokenVerdictRules } from './verdict-rules.js';
 import type { Wanted } from './wanted.js';
 
 const inWords = (suspects: readonly Suspect[]): string =>
@@ -28,11 +29,12 @@ function failuresIn({ cells }: RunView): string {
 /** Judges and diagnoses a run record: what is said of it, and what of that is not true. */
 export function judgeText(text: string, faults: readonly InForce[], wanted?: Wanted): Said {
   const events = eventsIn(text);
-  const { document, view } = assessOnItsDay(recordOf(events), allChecks);
+  const assessment = assessOnItsDay(recordOf(events), allChecks);
+  const { document, view } = assessment;
   const { exitCode, findings } = document;
   return {
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
-    wrong: wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted),
+    wrong: [...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)), ...brokenVerdictRules(assessment)],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
   };
 }
