@@ -55,10 +55,19 @@ function hasFailed({ question, outcome }: Observation): boolean {
 
 const evidenceOf = (cases: readonly JudgedCase[]): ReadonlySet<string> => new Set(cases.flatMap(({ verdict }) => verdict.evidence));
 
-function componentsOf({ question: { factors } }: Observation): readonly string[] {
+function componentsOf({ question: { factors }, outcome }: Observation): readonly string[] {
   const { node, identity, provider, candidates = [], entry } = factors;
+  const account = outcome.kind === 'unanswered' ? [`setting ${outcome.setting}`] : [];
   const providers = [provider, ...candidates].map((id) => `provider ${id}`);
-  return [`node ${node}`, `identity ${identity}`, ...providers, ...(entry === 'balancer' ? ['entry', 'node'] : []), 'store', 'everything'];
+  return [
+    `node ${node}`,
+    `identity ${identity}`,
+    ...providers,
+    ...account,
+    ...(entry === 'balancer' ? ['entry', 'node'] : []),
+    'store',
+    'everything',
+  ];
 }
 
 /** Rule 2: every failed probe belongs to a finding or to a remark. */

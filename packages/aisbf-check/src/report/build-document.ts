@@ -56,7 +56,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const proxy = proxyDocument(started.cluster);
   const missingShards = gapsIn(view.record);
   // A shard names no cause, so it cannot tell which failures have none.
-  const remarks = started.shard === undefined ? remarksOf(view, findings) : [];
+  const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
   return {
     version: 1,
     cluster: started.cluster.name,

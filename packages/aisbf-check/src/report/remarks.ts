@@ -1,5 +1,6 @@
 import { readResponse } from '../contracts/reading.js';
 import { blockingProviders } from '../diagnose/blocking-providers.js';
+import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { unreportedFailures } from '../diagnose/failed-probes.js';
 import { groupedBy } from '../diagnose/look.js';
 import type { RunView } from '../diagnose/rule.js';
@@ -42,7 +43,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
 }
 
 /** Returns sentences about what the run saw that is no finding and changes no result. */
-export const remarksOf = (view: RunView, findings: readonly Finding[]): readonly string[] => [
-  ...remarkOnFailures(unreportedFailures(view, findings)),
-  ...remarksOnSlowProviders(view, findings),
+export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
+  ...remarkOnFailures(unreportedFailures(view, diagnosis)),
+  ...remarksOnSlowProviders(view, diagnosis.findings),
 ];
