@@ -39,7 +39,7 @@ const render = async (format: ReportFormat, color = false): Promise<string> =>
 /** Line breaks and tabs apart. */
 const CONTROLS = /(?![\n\t])\p{Cc}/u;
 
-test.each(['text', 'short', 'github', 'junit', 'markdown', 'timing'] as const)(
+test.each(['text', 'short', 'github', 'junit', 'markdown', 'timing', 'html'] as const)(
   'in the format %s nothing that others wrote controls a terminal',
   async (format) => {
     expect(await render(format)).not.toMatch(CONTROLS);
@@ -63,6 +63,12 @@ test('a text with colours keeps ours alone', async () => {
   expect(coloured.replaceAll(new RegExp(`${ESCAPE}\\[\\d+m`, 'g'), '')).toBe(await render('text'));
   const style = styleOf(true);
   expect(terminalText(style.red(`a ${style.bold('b')}${ESCAPE}[2J`))).toBe(`${ESCAPE}[31ma ${ESCAPE}[1mb${ESCAPE}[22m[2J${ESCAPE}[39m`);
+});
+
+test('the HTML page shows control characters and bidirectional marks as escapes', async () => {
+  const page = await render('html');
+  expect(page).toContain('\\u0007\\u0000\\u009b2J \\u202eturned');
+  expect(page).not.toMatch(/\p{Bidi_Control}/u);
 });
 
 test('JUnit XML holds only characters of XML', async () => {

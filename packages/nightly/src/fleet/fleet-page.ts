@@ -1,4 +1,4 @@
-import { PAGE_STYLE } from 'aisbf-check/runs';
+import { escapeControls, PAGE_STYLE } from 'aisbf-check/runs';
 import { html, raw } from 'hono/html';
 import { isWaived } from './causes.js';
 import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-schema.js';
@@ -48,5 +48,5 @@ export async function fleetPage(document: FleetDocument): Promise<string> {
 <main>${causes.map(causeSection)}
 <h2>Clusters</h2>${clusterTable(clusters)}</main></body></html>
 `;
-  return page.toString();
+  return escapeControls(page.toString());
 }

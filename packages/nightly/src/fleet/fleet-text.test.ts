@@ -1,6 +1,7 @@
 import { styleOf } from 'aisbf-check/commands';
 import { expect, it } from 'vitest';
 import type { ClusterRow, FleetDocument } from './fleet-document-schema.js';
+import { fleetPage } from './fleet-page.js';
 import { fleetText } from './fleet-text.js';
 
 const row = (cluster: string, more: Partial<ClusterRow>): ClusterRow => ({
@@ -36,4 +37,11 @@ it('says in one line why a cluster did not run', () => {
   const reason =
     'Failed to read the cluster file b.yaml: 2 problems. Please correct them.\n  b.yaml:1:1 nodes: this is missing\n  b.yaml:2:1 x';
   expect(textOf([row('b', { verdict: 'not-run', reason, at: null })])).toMatch(/^ +b +NOT RUN +b\.yaml:1:1 nodes: this is missing$/m);
+});
+
+it('the page shows control characters and bidirectional marks as escapes', async () => {
+  const clusters = [row('a', { verdict: 'not-run', reason: 'bell\u0007 \u202eturned', at: null })];
+  const page = await fleetPage({ version: 1, fleet: 'shops', verdict: 'pass', exitCode: 0, clusters, causes: [] });
+  expect(page).toContain('\\u202eturned');
+  expect(page).not.toMatch(/(?!\n)[\p{Cc}\p{Bidi_Control}]/u);
 });

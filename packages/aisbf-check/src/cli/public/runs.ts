@@ -16,6 +16,7 @@ export { scopeOf } from '../../record/scope-of-run.js';
 export { costOf } from '../../record/tokens-of.js';
 export { renderGrid } from '../../report/grid.js';
 export { headlineOf } from '../../report/headline.js';
+export { escapeControls } from '../../report/html/escape-controls.js';
 export { STYLE as PAGE_STYLE } from '../../report/html/style.js';
 export {
   causeAndAdvice,

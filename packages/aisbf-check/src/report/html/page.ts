@@ -12,6 +12,7 @@ import { singleNodeText } from '../single-node.js';
 import { truncationOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
 import { differencesOf } from './differences.js';
+import { escapeControls } from './escape-controls.js';
 import { findingSection } from './findings.js';
 import type { Markup } from './markup.js';
 import { NOTHING } from './markup.js';
@@ -81,7 +82,7 @@ ${differencesOf(view)}
 ${timelinePicture(view)}
 ${failedTestCases(view, all)}</main></body></html>
 `;
-  return page.toString();
+  return escapeControls(page.toString());
 }
 
 /** The report as a page for a browser. */
