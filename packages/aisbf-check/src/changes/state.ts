@@ -1,6 +1,7 @@
-import { groupBy, isEqual } from 'es-toolkit';
+import { groupBy, isEqual, mapKeys, mapValues } from 'es-toolkit';
 import { addressesOf } from '../cluster-file/addresses.js';
 import type { RunView } from '../diagnose/rule.js';
+import { withoutDigests } from '../model/redacted.js';
 import type { Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
@@ -19,6 +20,12 @@ export interface ClusterState {
   readonly routes: readonly { readonly id: string; readonly calls: string }[];
 }
 
+/** Each run has its own key for digests, so a redacted part says nothing about a change. */
+function comparable({ component, name, values }: Sighting): Sighting {
+  const renamed = mapKeys(values, (_, key) => withoutDigests(String(key)));
+  return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
+}
+
 /** What a run saw of its cluster. */
 export function stateOf(view: RunView): ClusterState {
   const { cluster, contract } = view.ctx;
@@ -26,7 +33,7 @@ export function stateOf(view: RunView): ClusterState {
   // An export has placeholders for names and values, which differ from everything.
   const topics = addressesOf(cluster).length === 0 ? [] : allTopics;
   const all = (view.vantages ?? [view]).flatMap((place) =>
-    topics.flatMap((topic) => topic.read(place).map((sighting): Fact => ({ ...sighting, topic: topic.id, at }))),
+    topics.flatMap((topic) => topic.read(place).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
   );
   const groups = groupBy(all, ({ topic, component, name = '' }) => JSON.stringify([topic, component.factor, component.level, name]));
   // What differs within one run (by worker, by place) has no value that could change.

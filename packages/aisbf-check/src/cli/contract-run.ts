@@ -1,5 +1,6 @@
 import type { Node } from 'fake-aisbf/conformance';
 import { behaviours, knownReleases, type Likeness, likest, look, type Release, type Sight, steadied } from 'fake-aisbf/conformance';
+import { Redactor } from '../record/redact.js';
 import { movingLine } from '../report/progress.js';
 import { terminalText } from '../report/terminal-text.js';
 import { closedDoor } from './contract-door.js';
@@ -53,7 +54,9 @@ async function askAll(node: Node, releases: readonly Release[], io: Io): Promise
   if (departing.length > 0) line.show(`repeating ${departing.length} that differ`);
   const sights = await steadied(node, behaviours, first, new Set(departing));
   line.clear();
-  return sights;
+  // A response that departs from every release is printed, and may quote a provider's URL or key.
+  const redactor = new Redactor();
+  return sights.map((sight) => ({ ...sight, seen: sight.seen && redactor.text(sight.seen) }));
 }
 
 /** Asks a node everything that can be asked without harm, and prints which release it is like. */

@@ -87,8 +87,7 @@ async function drive(
   const given = options.seed ?? randomBytes(8).toString('hex');
   // Another part of the run, or the same from another place, must not meet the prompts and rows of this one.
   const seed = [given, ...(vantage === undefined ? [] : [vantage]), ...(shard === undefined ? [] : [shard.index])].join('-');
-  const hasOwnChecks = checks.some((check) => !allChecks.includes(check));
-  const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], hasOwnChecks);
+  const ownChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const listed = checks.map(({ id, version }) => ({ id, version }));
   const started = {
     tool,
@@ -102,6 +101,7 @@ async function drive(
     ...(shard === undefined ? {} : { shard: { ...shard, run: given } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
+  const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
   emit(runStarted);
   let stopped: string | undefined;
   let observer: ObserverHealth;
@@ -127,7 +127,8 @@ async function drive(
     const ctx: CheckContext = { ...all, ...(soleCallers === undefined ? {} : { soleCallers }) };
     const results = new Map<CaseId, TestResult>();
     const judge = function* ({ check, cell }: PlannedCase) {
-      const result = yield* judgeCase(check, cell, ctx);
+      const work = judgeCase(check, cell, ctx);
+      const result = yield* ownChecks.has(check) ? session.listings.watchOwnCheck(work) : work;
       results.set(caseId(cell), result);
       options.onJudged?.(cell, result);
     };

@@ -1,5 +1,5 @@
 import type { ErrorClass, Outcome } from '../model/observation.js';
-import type { ReadRequest, SqlRequest } from '../model/probe-request.js';
+import type { ReadRequest, RedisRequest, SqlRequest } from '../model/probe-request.js';
 import { forbiddenEffect, withheld } from './gate.js';
 import type { Session } from './session.js';
 
@@ -19,10 +19,16 @@ function noted({ patience }: Session, { kind }: ReadRequest, outcome: Outcome): 
   return outcome;
 }
 
+/** Checks build keys of the response cache from a provider's redacted endpoint, but Redis has them under the real one. */
+function withSecretsRestored({ redactor }: Session, request: RedisRequest): RedisRequest {
+  const { op } = request;
+  return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
+}
+
 /** One read of a bracket. */
 export async function readWithin(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
-  const outcome = noted(session, request, await session.redis.send(request));
+  const outcome = noted(session, request, await session.redis.send(withSecretsRestored(session, request)));
   if (outcome.kind === 'answered') session.harm.cacheGone = undefined;
   else if (outcome.kind === 'unanswered' && GONE.has(outcome.class)) session.harm.cacheGone = outcome;
   return outcome;

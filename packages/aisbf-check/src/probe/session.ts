@@ -9,6 +9,8 @@ import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { Secret } from '../model/secret.js';
 import type { RunEvent } from '../record/events.js';
 import { Redactor } from '../record/redact.js';
+import { redactOutcome } from '../record/redact-outcome.js';
+import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
 import { RateLimits } from './admission/rate-limits.js';
 import { UserAgents } from './admission/user-agents.js';
 import { Backlog } from './backlog.js';
@@ -19,11 +21,11 @@ import { HarmLedger } from './harm.js';
 import { HttpProbe } from './http/http-probe.js';
 import { TlsProbe } from './http/tls-probe.js';
 import { InFlight } from './in-flight.js';
+import { ListingReducer } from './listing-reducer.js';
 import { Locks } from './locks.js';
 import { ObserverWatch } from './observer/observer-watch.js';
 import { Patience } from './patience.js';
 import { ReachLedger } from './reach.js';
-import { redactOutcome } from './redact-outcome.js';
 import { LiveResponses } from './responses.js';
 import { SlowChats } from './slow-chats.js';
 import { SlowPlaces } from './slow-places.js';
@@ -40,13 +42,10 @@ function pathsOf(request: string): RegExp {
   return new RegExp(`^${parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('[^/]*')}$`);
 }
 
-/**
- * Whether all of a response may be read, however long it is: the cluster file's own items choose fields themselves, and so do checks that are not
- * ours.
- */
-function readWholeIn({ consistency }: Pick<Cluster, 'consistency'>, hasOwnChecks: boolean): (path: string) => boolean {
+/** Whether a `consistency` item of the cluster file reads a path. Such an item may read any field of the response. */
+function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: string) => boolean {
   const declared = consistency.map(({ request }) => pathsOf(request));
-  return memoize((path: string) => hasOwnChecks || declared.some((paths) => paths.test(path)));
+  return memoize((path: string) => declared.some((paths) => paths.test(path)));
 }
 
 /** A series or a bracket that was ended tells only half of its story, too. */
@@ -83,6 +82,7 @@ export class Session {
   readonly turns = new Turns();
   readonly backlog: Backlog;
   readonly redactor: Redactor;
+  readonly listings: ListingReducer;
   readonly trace = new Trace();
   readonly http: HttpProbe;
   readonly rateLimits: RateLimits;
@@ -107,7 +107,8 @@ export class Session {
     readonly emit: (event: RunEvent) => void,
     userAgent: string,
     extraSecrets: readonly Secret[],
-    hasOwnChecks = false,
+    hasOwnChecks: boolean,
+    run: RedactedRun,
   ) {
     const signal = AbortSignal.any([interruption, this.#early.signal]);
     // Every request that waits for its time listens to it: that is no leak.
@@ -121,10 +122,12 @@ export class Session {
     this.inFlight = new InFlight(this.patience, () => this.now());
     this.capacity = new Capacity(limits.perNode, limits.inAll);
     this.backlog = new Backlog(limits.inAll);
-    this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets]);
+    this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
+    const isDeclared = declaredPathsIn(cluster);
+    this.listings = new ListingReducer(isDeclared, hasOwnChecks);
     const tokens = new Tokens(cluster, this.redactor);
     const wasStarvedFor = (lastMs: number): boolean => this.observer.wasStarvedFor(lastMs);
-    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, readWholeIn(cluster, hasOwnChecks));
+    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, (path) => hasOwnChecks || isDeclared(path));
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
     this.mysql = new MysqlProbe(cluster, tokens);
@@ -178,9 +181,10 @@ export class Session {
     if (outcome.kind === 'withheld' && before !== undefined && before !== 'withheld') return observation;
     if (this.#early.signal.aborted && isCutOff(outcome)) return observation;
     this.observer.record(outcome, attempt);
-    this.seen.add(observation);
-    this.emit({ type: 'observed', observation });
-    return observation;
+    const recorded = this.listings.forRecord(observation);
+    this.seen.add(recorded ?? observation);
+    if (recorded !== undefined) this.emit({ type: 'observed', observation: recorded });
+    return recorded ?? observation;
   }
 
   /** Names of places that nothing more is to be sent to for now: it is not known whether they respond, or another request would disturb one. */
@@ -204,6 +208,7 @@ export class Session {
   }
 
   async close(): Promise<void> {
+    for (const observation of this.listings.takeDeferred()) this.emit({ type: 'observed', observation });
     this.mysql.close();
     await Promise.all([this.http.close(), this.redis.close()]);
   }

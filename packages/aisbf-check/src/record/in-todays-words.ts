@@ -6,7 +6,7 @@ import { EARLIER_PROBES, type EarlierProbe } from './earlier-probes.js';
 type Earlier = readonly EarlierProbe[];
 
 /** A key without what follows from the parts of its probe. */
-const titleOf = (key: string): string => key.replace(/ #[0-9a-f]+$/, '');
+export const titleOf = (key: string): string => key.replace(/ #[0-9a-f]+$/, '');
 
 function single<Q extends ProbeRequest>(recorded: Q, earlier: Earlier): Q {
   for (const { keyOf } of earlier) {

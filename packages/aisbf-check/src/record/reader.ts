@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Observation } from '../model/observation.js';
+import { oncePer } from '../model/once.js';
 import { laterEvent, startedShape } from './event-schemas.js';
 import {
   type ContractDecided,
@@ -16,6 +17,8 @@ import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
 import { messageOf, RecordError } from './record-error.js';
 import { linesOf } from './record-lines.js';
+import { Redactor } from './redact.js';
+import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
 
 /** One run of a file. */
@@ -29,9 +32,11 @@ interface Parts {
   judged?: Judged[];
 }
 
+const redactorOf = oncePer((started: RunStarted) => new Redactor([], started));
+
 /**
  * Reads a run record back, a merged one, or an export of one. A last line that was torn off by a kill is left out. Secrets of the embedded cluster come
- * back without values.
+ * back without values, and secrets that earlier versions recorded from responses are redacted.
  *
  * @throws {RecordError} where the file cannot be read, is no record, or is of another version
  */
@@ -99,7 +104,7 @@ function startedOf(json: unknown): RunStarted {
 }
 
 function takeLater(parts: Parts, json: unknown): void {
-  const event = laterEvent.parse(json);
+  const event = redactStoredEvent(laterEvent.parse(json), redactorOf(parts.started));
   switch (event.type) {
     case 'observed':
       parts.observations.push(inTodaysWords(event.observation));

@@ -1,5 +1,6 @@
 import type { Secret } from '../model/secret.js';
 import { formsOf } from './secret-forms.js';
+import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 
 /** Shortest value that is replaced wherever it stands; a shorter one would tear ordinary words out of the answers. */
 const ANYWHERE_FROM = 8;
@@ -17,14 +18,20 @@ const DROPPED_HEADERS = new Set([
 
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
-/** Takes secrets' values out of whatever is about to be recorded and puts their names in their place. */
+/**
+ * Removes secrets from whatever is about to be recorded. The run's own secrets are replaced with their names. Others, such as a password in a
+ * provider's URL, are recognised by their form and replaced with a digest.
+ */
 export class Redactor {
   readonly #names = new Map<string, string>();
   readonly #shortNames = new Map<string, string>();
   #anywhere: RegExp | undefined;
   #asCredential: RegExp | undefined;
+  readonly #foreign: ForeignSecrets;
 
-  constructor(secrets: Iterable<Secret> = []) {
+  /** @param run the run that digests are keyed for; left out: the digests of this instance match no others */
+  constructor(secrets: Iterable<Secret> = [], run?: RedactedRun) {
+    this.#foreign = new ForeignSecrets(run);
     for (const secret of secrets) this.add(secret);
   }
 
@@ -41,6 +48,20 @@ export class Redactor {
 
   /** The text with every secret replaced. */
   text(text: string): string {
+    return this.#foreign.redact(this.#withoutOwnSecrets(text));
+  }
+
+  /** The value of a header or a column with every secret replaced: all of it, if the name is key-like. */
+  field(name: string, value: string): string {
+    return this.#foreign.redactField(name, this.#withoutOwnSecrets(value));
+  }
+
+  /** Replaces the digests that this instance made with their secrets, for a request to the cluster. The result must not be recorded. */
+  restore(text: string): string {
+    return this.#foreign.restore(text);
+  }
+
+  #withoutOwnSecrets(text: string): string {
     let clean = text;
     if (this.#anywhere) clean = clean.replace(this.#anywhere, (form) => this.#names.get(form) ?? '***');
     if (this.#asCredential) clean = clean.replace(this.#asCredential, (form) => this.#shortNames.get(form) ?? '***');
@@ -52,7 +73,7 @@ export class Redactor {
     const kept: Record<string, string> = {};
     for (const name of Object.keys(headers)) {
       const value = headers[name];
-      if (value !== undefined && !DROPPED_HEADERS.has(name.toLowerCase())) kept[name] = this.text(value);
+      if (value !== undefined && !DROPPED_HEADERS.has(name.toLowerCase())) kept[name] = this.field(name, value);
     }
     return kept;
   }

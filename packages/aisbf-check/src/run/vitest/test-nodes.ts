@@ -27,7 +27,7 @@ async function send(cluster: Cluster, { result: { view }, stored }: SuiteRun, ge
   const before = (ended?.spent.requests ?? 0) + stored.usage.requests;
   const limit = cluster.budget?.requests;
   if (limit !== undefined && before >= limit) return withheld('budget', `the budget of ${limit} requests is used up`);
-  const session = new Session(cluster, new AbortController().signal, () => undefined, `aisbf-check/${started.tool}`, [], true);
+  const session = new Session(cluster, new AbortController().signal, () => undefined, `aisbf-check/${started.tool}`, [], true, started);
   session.round = (observations.at(-1)?.round ?? 0) + 1;
   try {
     // A key of its own: it must not replace the response that a check was judged on.

@@ -1,7 +1,8 @@
+import { mapValues } from 'es-toolkit';
 import { maybeJson } from '../contracts/http-response.js';
 import type { HttpResponse, Outcome, Response, SqlResponse, StoreWatch } from '../model/observation.js';
-import { BODY_CAP, capBody } from '../record/body-cap.js';
-import type { Redactor } from '../record/redact.js';
+import { BODY_CAP, capBody } from './body-cap.js';
+import type { Redactor } from './redact.js';
 
 /**
  * What is judged as a whole is kept as a whole: JSON and streams of a successful response. Of pages and of errors, which may repeat what was sent, the
@@ -24,8 +25,9 @@ function httpResponse(response: HttpResponse, redactor: Redactor): HttpResponse 
 }
 
 function sqlResponse(response: SqlResponse, redactor: Redactor): SqlResponse {
-  const clean = (value: string | number | null): string | number | null => (typeof value === 'string' ? redactor.text(value) : value);
-  const rows = response.rows.map((row) => Object.fromEntries(Object.entries(row).map(([column, value]) => [column, clean(value)])));
+  const rows = response.rows.map((row) =>
+    mapValues(row, (value, column) => (typeof value === 'string' ? redactor.field(String(column), value) : value)),
+  );
   return { ...response, rows };
 }
 

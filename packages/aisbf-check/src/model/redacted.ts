@@ -1,0 +1,12 @@
+/** What stands in place of a secret that a node returned. Equal secrets get equal digests, but only within one run. */
+export const redactedAs = (digest: string): string => `[redacted:${digest}]`;
+
+/** Source of a regular expression that matches {@link redactedAs}. In an export the digest is a numbered word such as `x12`. */
+export const REDACTED = String.raw`\[redacted:\w{1,16}\]`;
+
+const EVERY_REDACTED = new RegExp(REDACTED, 'g');
+
+export const replaceRedacted = (text: string, replacement: (marker: string) => string): string => text.replace(EVERY_REDACTED, replacement);
+
+/** Removes the digests from a text, so that it can be compared with a text of another run. */
+export const withoutDigests = (text: string): string => replaceRedacted(text, () => '[redacted]');

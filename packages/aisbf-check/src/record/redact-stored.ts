@@ -1,0 +1,72 @@
+import { isEqual, mapValues } from 'es-toolkit';
+import { digest } from '../model/key.js';
+import type { BracketRequest, ProbeRequest, ReadRequest, RedisRequest } from '../model/probe-request.js';
+import { bracketKey } from '../model/series-key.js';
+import type { Json, TestResult } from '../model/test-result.js';
+import type { RunEvent } from './events.js';
+import { titleOf } from './in-todays-words.js';
+import type { Redactor } from './redact.js';
+import { redactOutcome } from './redact-outcome.js';
+
+/** What built-in checks have used to tell apart two reads of the same Redis key. */
+const REDIS_READ_VARIANTS = [0, 'still-there'];
+
+/**
+ * A key of the response cache contains the provider's endpoint. The probe gets the key that a check computes from the redacted endpoint, so its
+ * result is still found. The former key must go: its digest has no secret key, and would confirm a guessed password.
+ */
+function redactRedisRequest(request: RedisRequest, redactor: Redactor): RedisRequest {
+  if (!('key' in request.op)) return request;
+  const op = { ...request.op, key: redactor.text(request.op.key) };
+  if (op.key === request.op.key) return request;
+  const variant = REDIS_READ_VARIANTS.find((nth) => request.key.endsWith(`#${digest([request.op, nth])}`)) ?? 0;
+  return { ...request, op, key: `Redis ${op.name} ${op.key} #${digest([op, variant])}` };
+}
+
+function redactBracket(request: BracketRequest, redactor: Redactor): BracketRequest {
+  const redactRead = (read: ReadRequest): ReadRequest => (read.kind === 'redis' ? redactRedisRequest(read, redactor) : read);
+  const redacted = {
+    ...request,
+    before: request.before.map(redactRead),
+    after: request.after.map((step) => ({ ...step, read: redactRead(step.read) })),
+    ...(request.meanwhile && { meanwhile: request.meanwhile.map((step) => ({ ...step, read: redactRead(step.read) })) }),
+  };
+  return isEqual(redacted, request) ? request : { ...redacted, key: bracketKey(titleOf(request.key), redacted) };
+}
+
+function redactRequest(request: ProbeRequest, redactor: Redactor): ProbeRequest {
+  if (request.kind === 'redis') return redactRedisRequest(request, redactor);
+  return request.kind === 'bracket' ? redactBracket(request, redactor) : request;
+}
+
+const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
+
+function redactJson(value: Json, redactor: Redactor): Json {
+  if (typeof value === 'string') return redactor.text(value);
+  if (isList(value)) return value.map((item) => redactJson(item, redactor));
+  return typeof value === 'object' && value !== null ? mapValues(value, (item) => redactJson(item, redactor)) : value;
+}
+
+const redactResult = (result: TestResult, redactor: Redactor): TestResult => ({
+  ...result,
+  reason: redactor.text(result.reason),
+  evidence: result.evidence.map((key) => redactor.text(key)),
+  data: mapValues(result.data, (value) => (value === undefined ? value : redactJson(value, redactor))),
+});
+
+/** Redacts an event that was read from a file: earlier versions recorded the secrets that nodes returned. What is redacted already stays as it is. */
+export function redactStoredEvent(event: RunEvent, redactor: Redactor): RunEvent {
+  switch (event.type) {
+    case 'observed': {
+      const { question, outcome } = event.observation;
+      const redacted = { question: redactRequest(question, redactor), outcome: redactOutcome(outcome, redactor) };
+      return { ...event, observation: { ...event.observation, ...redacted } };
+    }
+    case 'judged':
+      return { ...event, verdict: redactResult(event.verdict, redactor) };
+    case 'run-ended':
+      return event.problems === undefined ? event : { ...event, problems: event.problems.map((problem) => redactor.text(problem)) };
+    default:
+      return event;
+  }
+}

@@ -1,0 +1,133 @@
+import { QUOTE, readQuotedText } from './quoted-text.js';
+import { findInCollection } from './secret-collection.js';
+import { isHarmless, isSecretValue, looksGenerated, SECRET_WORDS, type Secrecy, secrecyOf } from './secret-names.js';
+import { END_OF_CACHED_ENDPOINT, ENDING_ESCAPE, indexFrom, matchFrom, PLACEHOLDER, type Span } from './span.js';
+
+/** Names that mean a secret only in a query: the signature of Azure Storage and the key of Azure Functions. */
+const QUERY_NAMES = 'sig|code';
+const IS_QUERY_NAME = new RegExp(`^(?:${QUERY_NAMES})$`, 'i');
+
+export const PART_OF_NAME = new RegExp(`${SECRET_WORDS}|(?:${QUERY_NAMES})(?==|%3d)`, 'gi');
+const MAX_NAME_LENGTH = 80;
+const START_OF_NAME = new RegExp(String.raw`(?<=([\w-]{0,${MAX_NAME_LENGTH}}))`, 'y');
+const END_OF_NAME = /[^\w-]/g;
+/** The letters of an escape such as `\n`, `\u0026` or `%26` look like the start of a name. */
+const REST_OF_ESCAPE = /(?<=\\)(?:u[\da-f]{4}|[nrt])|(?<=%)[\da-f]{2}/iy;
+const IN_QUERY = /(?<=[?&#]|&amp;|\\u0026|%3f|%26)/iy;
+
+/** What joins a name and its value: `": `, `=`, or `" value=` as in a form and in a list of name-value pairs. */
+const ASSIGNMENT = new RegExp(
+  String.raw`(?<nameQuote>${QUOTE})?(?:(?<=["';]),? ?${QUOTE}?value${QUOTE}?)?(?<sign>[ \t]{0,8}(?:=>|[:=]|%3[aAdD])(?:\s|\\{1,8}n|%20){0,40})`,
+  'y',
+);
+/** Sentences that quote a credential: `Bearer X`, `Incorrect API key provided: X`. */
+const SENTENCE = /(?<=bearer|api[ _-]?key)(?: provided:| is)? /iy;
+const OPENING_QUOTE = new RegExp(`b?(${QUOTE})`, 'y');
+/** After `"missing token: "` comes punctuation: that quote closes a string. */
+const AFTER_STRING = /\s{0,40}(?:[,:}\]]|$)|\\{0,15}"/y;
+const SCHEME = /(?:bearer|basic|token)(?: |%20)/iy;
+/** A URL is searched by itself, and a placeholder stays. */
+const NOT_A_VALUE = new RegExp(String.raw`[a-z]{1,16}:\\{0,8}/|${PLACEHOLDER}`, 'iy');
+
+const VALUE_ENDS = String.raw`[\s"'<>&]|%26|${ENDING_ESCAPE}|${END_OF_CACHED_ENDPOINT}`;
+const END_OF_QUERY_VALUE = new RegExp(`#|${VALUE_ENDS}`, 'g');
+const END_OF_VALUE = new RegExp(`[,;(]|${VALUE_ENDS}`, 'g');
+const TRAILING_PUNCTUATION = '.,;:)]}';
+const MIN_PASSWORD_LENGTH = 6;
+
+/** A name in a text, and what follows it up to its value. */
+interface Field {
+  readonly name: string;
+  readonly secrecy: Secrecy;
+  /** `"api_key": X` is data, `api_key=X` an assignment, `?key=X` a query and `invalid token: X` prose. */
+  readonly syntax: 'data' | 'assignment' | 'query' | 'prose';
+  readonly nameQuote: string | undefined;
+  readonly valueStart: number;
+}
+
+function nameAround(text: string, index: number): Span {
+  const start = index - (matchFrom(START_OF_NAME, text, index)?.[1]?.length ?? 0);
+  const escaped = matchFrom(REST_OF_ESCAPE, text, start)?.[0].length ?? 0;
+  return { start: Math.min(start + escaped, index), end: indexFrom(END_OF_NAME, text, index) };
+}
+
+function fieldAt(text: string, { start, end }: Span): Field | undefined {
+  if (end - start > MAX_NAME_LENGTH) return undefined;
+  const name = text.slice(start, end);
+  const assignment = matchFrom(ASSIGNMENT, text, end);
+  if (assignment === null) {
+    const sentence = matchFrom(SENTENCE, text, end)?.[0];
+    if (sentence === undefined) return undefined;
+    return { name, secrecy: 'possible', syntax: 'prose', nameQuote: undefined, valueStart: end + sentence.length };
+  }
+  const { nameQuote, sign = '' } = assignment.groups ?? {};
+  const field = { name, secrecy: secrecyOf(name), nameQuote, valueStart: end + assignment[0].length };
+  if (nameQuote !== undefined) return { ...field, syntax: 'data' };
+  if (/^(?:=|%3d)$/i.test(sign)) {
+    if (matchFrom(IN_QUERY, text, start) === null) return { ...field, syntax: 'assignment' };
+    return { ...field, syntax: 'query', secrecy: field.secrecy !== 'none' || IS_QUERY_NAME.test(name) ? 'secret' : 'none' };
+  }
+  // `a:token:b` is a Redis key, and `a/token:7b` a model.
+  const isPartOfId = sign === ':' && /[:/]/.test(text.charAt(start - 1));
+  return isPartOfId ? undefined : { ...field, syntax: 'prose' };
+}
+
+/** In prose a word such as "expired" or "YES" may follow the name, and checks read such texts. */
+function isSecretIn({ name, secrecy, syntax }: Field, value: string): boolean {
+  if (syntax !== 'prose') return isSecretValue(secrecy, value);
+  if (isHarmless(value)) return false;
+  const isEnglishWord = /^(?:token|secret|credential|cookie|authorization|pass)s?$/i.test(name);
+  if (secrecy === 'possible' || isEnglishWord) return looksGenerated(value);
+  return value.length >= MIN_PASSWORD_LENGTH && !/^[A-Z]?[a-z]{1,15}$/.test(value);
+}
+
+function unquotedValue(text: string, start: number, { syntax }: Field): Span {
+  let end = indexFrom(syntax === 'query' ? END_OF_QUERY_VALUE : END_OF_VALUE, text, start);
+  while (end > start && TRAILING_PUNCTUATION.includes(text.charAt(end - 1))) end--;
+  return { start, end };
+}
+
+/** The value of a field, and whether it is a secret. Undefined if the field has no value that could be one. */
+function readValue(text: string, field: Field): (Span & { readonly isSecret: boolean }) | undefined {
+  const { syntax, nameQuote, valueStart } = field;
+  const opening = matchFrom(OPENING_QUOTE, text, valueStart);
+  if (opening !== null) {
+    const [whole, quote = ''] = opening;
+    const start = valueStart + whole.length;
+    if (quote !== nameQuote && matchFrom(AFTER_STRING, text, start) !== null) return undefined;
+    const { end } = readQuotedText(text, start, quote);
+    return { start, end, isSecret: isSecretIn(field, text.slice(start, end)) };
+  }
+  if (syntax === 'data') return undefined;
+  const scheme = matchFrom(SCHEME, text, valueStart)?.[0] ?? '';
+  if (matchFrom(NOT_A_VALUE, text, valueStart + scheme.length) !== null) return undefined;
+  const { start, end } = unquotedValue(text, valueStart + scheme.length, field);
+  return { start, end, isSecret: isSecretIn(field, text.slice(start, end)) };
+}
+
+/**
+ * Finds the values of key-like fields and query parameters. It reads text, not parsed JSON, so it also finds them in event streams, in
+ * truncated bodies, and in JSON or Python dictionaries that an error message quotes. Replacing what it finds leaves JSON valid.
+ */
+export function findNamedSecrets(text: string): Span[] {
+  const spans: Span[] = [];
+  let endOfCollection = 0;
+  let from = 0;
+  for (let match = matchFrom(PART_OF_NAME, text, from); match !== null; match = matchFrom(PART_OF_NAME, text, from)) {
+    const name = nameAround(text, match.index);
+    from = name.end;
+    const field = fieldAt(text, name);
+    if (field === undefined || field.secrecy === 'none') continue;
+    if (field.syntax !== 'query' && from >= endOfCollection) {
+      const collection = findInCollection(text, field.valueStart, field.nameQuote ?? "'", field.secrecy);
+      for (const span of collection?.secrets ?? []) spans.push(span);
+      endOfCollection = collection?.end ?? endOfCollection;
+      if (collection !== undefined) continue;
+    }
+    const value = readValue(text, field);
+    if (value?.isSecret !== true) continue;
+    spans.push({ start: value.start, end: value.end });
+    from = value.end;
+  }
+  return spans;
+}

@@ -1,0 +1,51 @@
+import { QUOTE, readQuotedText } from './quoted-text.js';
+import { isSecretValue, type Secrecy } from './secret-names.js';
+import { matchFrom, type Span } from './span.js';
+
+/** Checks read these fields. They stay, because a provider or a rotation may have a name such as `github-token` or `top-secret`. */
+const DESCRIPTIVE_FIELDS = new Set([
+  ...['id', 'name', 'type', 'endpoint', 'source', 'description', 'status', 'detail', 'error', 'message'],
+  ...['model_name', 'model_id', 'provider_id', 'fallback', 'selection_model', 'provider', 'model'],
+]);
+
+const OPENING = new RegExp(String.raw`[[{](?:\s|\\{1,8}n){0,200}(?:[[{]|${QUOTE})`, 'y');
+const BRACKET_OR_QUOTE = new RegExp(String.raw`[[\]{}]|${QUOTE}`, 'g');
+const COLON = /\s{0,8}:/y;
+
+/**
+ * Finds the secrets in a list or an object under a key-like name, such as `"api_keys": ["a", "b"]`.
+ *
+ * @param quote how its strings are quoted; any other quote belongs to an enclosing string and ends the search
+ * @returns undefined if no such collection begins at `start`
+ */
+export function findInCollection(
+  text: string,
+  start: number,
+  quote: string,
+  secrecy: Secrecy,
+): { readonly secrets: Span[]; readonly end: number } | undefined {
+  if (matchFrom(OPENING, text, start) === null) return undefined;
+  const secrets: Span[] = [];
+  let depth = 0;
+  let fieldName = '';
+  let position = start;
+  do {
+    const match = matchFrom(BRACKET_OR_QUOTE, text, position);
+    if (match === null) return { secrets, end: text.length };
+    const [found] = match;
+    position = match.index + found.length;
+    if ('[{]}'.includes(found)) {
+      depth += '[{'.includes(found) ? 1 : -1;
+      fieldName = '';
+      continue;
+    }
+    if (found !== quote) break;
+    const string = readQuotedText(text, position, quote);
+    const content = text.slice(string.start, string.end);
+    position = string.end + (string.isClosed ? quote.length : 0);
+    if (string.isClosed && matchFrom(COLON, text, position) !== null) fieldName = content;
+    else if (!DESCRIPTIVE_FIELDS.has(fieldName) && isSecretValue(secrecy, content)) secrets.push(string);
+    if (!string.isClosed) break;
+  } while (depth > 0);
+  return { secrets, end: position };
+}

@@ -1,0 +1,57 @@
+import { PLACEHOLDER } from './span.js';
+
+/** What a name says of its value: `api_key` holds a secret, `key` and `token_backup` may hold one, `max_tokens` holds none. */
+export type Secrecy = 'secret' | 'possible' | 'none';
+
+/**
+ * Source of a regular expression that matches a part of every name whose secrecy is not `none`. It skips the token counts that every completion
+ * has, which saves most of the time spent on one.
+ */
+export const SECRET_WORDS =
+  'key|token(?<!(?:max|total|prompt|completion)_token(?=s))|secret|pass|pwd|auth|credential|cookie|signature|bearer|jwt';
+
+const HAS_SECRET_WORD = new RegExp(SECRET_WORDS, 'i');
+
+const KINDS_OF_KEY = 'api|access|secret|private|auth|encryption|signing|subscription|license|master|session|client|account|app';
+const SECRET = new RegExp(
+  `(?:password|passwd|passphrase|(?:^|_)pass|pwd|secret|token|credential|authorization|cookie|bearer|jwt|(?:${KINDS_OF_KEY})_?key)s?(?:_?\\d+)?$`,
+);
+const POSSIBLE = /(?:^|_)(?:(?:api)?keys?|token|secret|password|auth|credentials?|signature)(?:_|$)/;
+
+/** Tokens of a language model, and counts of them. */
+const MODEL_TOKENS = /(?:^|_)(?:bos|eos|pad|unk|stop|per|first)_token$|(?<!(?:api|auth|access|refresh|bearer)_?)tokens$/;
+/** Keys that identify something. */
+const LOOKUP_KEY = /(?:^|_)(?:cache|redis|public|idempotency|sort|partition|foreign|column|routing)_keys?$/;
+/** Facts about a secret, such as `token_url` or `api_key_required`. */
+const ABOUT_A_SECRET = /_(?:id|name|type|url|uri|endpoint|file|path|prefix|scope|at|expires|expiry|required|usage|count|limit|method)$/;
+
+export function secrecyOf(name: string): Secrecy {
+  if (!HAS_SECRET_WORD.test(name)) return 'none';
+  const snakeCase = name.replace(/(?<=[a-z\d])(?=[A-Z])|[-. ]/g, '_').toLowerCase();
+  // `tokens` is a list of API tokens in a node's configuration, and a count elsewhere.
+  if (snakeCase === 'tokens') return 'possible';
+  if (MODEL_TOKENS.test(snakeCase) || LOOKUP_KEY.test(snakeCase) || ABOUT_A_SECRET.test(snakeCase)) return 'none';
+  if (SECRET.test(snakeCase)) return 'secret';
+  return POSSIBLE.test(snakeCase) ? 'possible' : 'none';
+}
+
+/** A value without spaces that is longer than this counts as generated, whatever its characters. */
+const MAX_WORD_LENGTH = 32;
+const MIN_GENERATED_LENGTH = 8;
+
+/** Whether a value looks like a generated credential and not like a word, a number or a sentence. */
+export function looksGenerated(value: string): boolean {
+  if (value.length < MIN_GENERATED_LENGTH || /\s/.test(value)) return false;
+  return value.length > MAX_WORD_LENGTH || (/\d/.test(value) && /[a-z]/i.test(value));
+}
+
+/** Values that give nothing away: empty, a literal, a small count, masked, or redacted before. */
+const HARMLESS = new RegExp(String.raw`^(?:|true|false|null|none|\d{1,3}|\*+|(?:\w+ )?${PLACEHOLDER})$`, 'i');
+
+export const isHarmless = (value: string): boolean => HARMLESS.test(value);
+
+/** Whether the value of a field, header or column is a secret as a whole. */
+export function isSecretValue(secrecy: Secrecy, value: string): boolean {
+  if (secrecy === 'none' || isHarmless(value)) return false;
+  return secrecy === 'secret' || looksGenerated(value);
+}
