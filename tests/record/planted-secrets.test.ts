@@ -141,9 +141,10 @@ test(`no output repeats a secret that nodes return, in a run or from an earlier 
   const reports = reportFormats.map((format) => `${format}=${format}.out`).join(',');
   const commands = await Promise.all([
     workspace.run('merge', fromHome, fromOffice, '--record', 'merged.ndjson', '--report', reports),
-    workspace.run('contract', 'verify', '--url', first.url, '--token', fake.globalToken),
+    workspace.runWith({ GLOBAL: fake.globalToken }, 'contract', 'verify', '--url', first.url, '--token', `\${GLOBAL}`),
     workspace.run('export', fromHome, '--out', 'export.ndjson'),
   ]);
+  expect(commands.map(({ exitCode }) => exitCode)).not.toContain(64);
   expect(linesWithSecrets(JSON.stringify(commands))).toEqual([]);
   const files = readdirSync(workspace.folder);
   expect(files, JSON.stringify(commands)).toEqual(expect.arrayContaining(['run.ndjson', 'merged.ndjson', 'export.ndjson', 'html.out']));
