@@ -12,6 +12,7 @@ import { coverageFindingsOf } from './coverage.js';
 import { testsDeclaredRoute, withSeverityOfRoutes } from './declared-routes.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
 import { evidenceOf } from './evidence.js';
+import { claimsForExceededLimits } from './exceeded-limits.js';
 import { failedRequest } from './failed-request.js';
 import { claimsForFlakyTests } from './flaky-tests.js';
 import { diagnoseAgain, type Selection } from './follow-up.js';
@@ -87,7 +88,8 @@ export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules):
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
   const rest = withoutCases(view, explainedBy(exclusive));
-  return [...exclusive, ...resolveClaims(rest, proposedBy(rest, otherRules))];
+  const resolved = resolveClaims(rest, proposedBy(rest, otherRules));
+  return [...exclusive, ...resolved, ...claimsForExceededLimits(rest, explainedBy(resolved))];
 }
 
 /** What a diagnosis claims. To locate what no rule explains takes longer than all rules, so it is done when somebody asks for it. */
