@@ -85,6 +85,17 @@ describe('an expectation that fails on every node', () => {
     expect(exitCode).toBe(1);
   });
 
+  test.each([
+    [{ maxLatencyMs: 100 }, 'expected: at most 100 ms (maxLatencyMs)'],
+    [{ maxTokens: 1 }, 'expected: at most 1 tokens (maxTokens)'],
+  ])('of a limit, %j, is a matter of route policy', async (expectation, expected) => {
+    const nodes = await twoNodes();
+    for (const node of nodes) node.behave({ kind: 'slow', ms: 'maxLatencyMs' in expectation ? 2500 : 0 });
+    const { findings, facts } = await diagnose(nodes, { routes: [route('rotation:only', { expect: expectation })] });
+    expect(findings).toMatchObject([{ id: 'route-expectation-fails', fix: 'route-policy' }]);
+    expect(facts).toContain(expected);
+  });
+
   test('is not claimed if another node meets it', async () => {
     const nodes = await twoNodes();
     nodes[0]?.behave({ kind: 'same-text', text: 'Paris' });
@@ -179,6 +190,15 @@ describe('a slow model', () => {
     const { exitCode, titles, remarks } = await diagnose(nodes, { routes: [route('alpha/chat-model')] });
     expect({ exitCode, titles }).toEqual({ exitCode: 0, titles: [] });
     expect(remarks).toContainEqual(expect.stringMatching(/^chats over alpha take \d+ s or more, and a node serves nobody else/));
+  });
+
+  test('does not pass its timeoutMs because a more patient chat waits behind it', async () => {
+    const nodes = await twoNodes();
+    for (const node of nodes) node.behave({ kind: 'slow', ms: 6000 }, 'alpha');
+    const routes = [route('alpha/chat-model', { timeoutMs: 2500 }), route('beta/chat-model', { id: 'other' })];
+    const { exitCode, findings } = await diagnose(nodes, { routes });
+    expect(findings).toMatchObject([{ id: 'provider-slow', culprits: [{ level: 'alpha' }] }]);
+    expect(exitCode).toBe(1);
   });
 
   test("fails after the route's timeoutMs, and the finding names that key", async () => {

@@ -56,3 +56,7 @@ function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined)
 export function chatTimeouts(limits: Limits, routes: readonly Route[]): Timeouts {
   return forEachKey((key) => (routes.length === 0 ? [undefined] : routes).map((route) => routeTimeout(limits, key, route)).reduce(longer));
 }
+
+/** True if the user chose the time-out of this route's chats, so a chat that takes longer must not pass. */
+export const hasChosenTimeout = ({ declaredTimeouts = [] }: Limits, { timeoutMs }: Route): boolean =>
+  timeoutMs !== undefined || declaredTimeouts.length > 0;

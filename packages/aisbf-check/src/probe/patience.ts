@@ -1,5 +1,6 @@
 import { destinationName } from '../model/key.js';
-import type { Outcome } from '../model/observation.js';
+import { isTimeout } from '../model/lost-connection.js';
+import type { ErrorClass, Outcome } from '../model/observation.js';
 import type { HttpRequest, ReadRequest } from '../model/probe-request.js';
 import type { ReachLedger } from './reach.js';
 
@@ -39,6 +40,8 @@ export class Patience {
   readonly #responded = new Map<string, Responded>();
   /** Places where a chat got no response within the time that its routes may take. */
   readonly #lostChats = new Set<string>();
+  /** How many chats timed out at each place. A node may still be waiting for their provider, which is no reason to hurry its reads. */
+  readonly #chatTimeouts = new Map<string, number>();
   /** Of places that have responded: how many requests other than chats they left waiting since. */
   readonly #silencesInRow = new Map<string, number>();
   /** Stores that do not respond to us: nodes wait for them in vain, so none needs to be silent first. */
@@ -47,7 +50,7 @@ export class Patience {
   constructor(readonly reach: Pick<ReachLedger, 'wasSilent' | 'silencesOf'>) {}
 
   record(request: HttpRequest, outcome: Outcome): void {
-    if (request.chat !== undefined && outcome.kind === 'unanswered') this.#lostChats.add(destinationName(request.to));
+    if (request.chat !== undefined && outcome.kind === 'unanswered') this.#recordLostChat(destinationName(request.to), outcome.class);
     this.#countSilence(request, outcome);
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return;
     const { headersMs, status } = outcome.answer;
@@ -62,7 +65,8 @@ export class Patience {
   /** Milliseconds to wait for the headers of this request; undefined: the limit of the cluster file. */
   headersTimeoutMs(request: HttpRequest): number | undefined {
     const place = destinationName(request.to);
-    const silences = Math.max(this.reach.silencesOf(place), this.silentStores.size > 0 ? 1 : 0);
+    const ignored = request.chat === undefined ? (this.#chatTimeouts.get(place) ?? 0) : 0;
+    const silences = Math.max(this.reach.silencesOf(place) - ignored, this.silentStores.size > 0 ? 1 : 0);
     if (silences === 0) return undefined;
     if ((this.#silencesInRow.get(place) ?? 0) >= OFTEN_SILENT) return this.#limitOfStopped(request);
     const share = silences >= OFTEN_SILENT ? 0.5 : 1;
@@ -79,6 +83,11 @@ export class Patience {
     const limit = request.chat === undefined ? this.#limitOfRead(request) : undefined;
     if (limit === undefined) return Number.POSITIVE_INFINITY;
     return this.reach.wasSilent(destinationName(request.to)) ? MIN_OF_SILENT_MS : limit;
+  }
+
+  #recordLostChat(place: string, errorClass: ErrorClass): void {
+    this.#lostChats.add(place);
+    if (isTimeout(errorClass)) this.#chatTimeouts.set(place, (this.#chatTimeouts.get(place) ?? 0) + 1);
   }
 
   #countSilence({ to, chat }: HttpRequest, outcome: Outcome): void {

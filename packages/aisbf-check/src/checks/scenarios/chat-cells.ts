@@ -1,4 +1,5 @@
 import type { Route } from '../../cluster-file/cluster.js';
+import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext, Cost } from '../core/check.js';
 import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
@@ -25,7 +26,9 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const isDirect = kind === 'provider' || kind === 'user-provider';
   const nodes = probedNodes(ctx.cluster).length;
   // A late answer is looked at twice.
-  const looks = ctx.cluster.routes.some(({ expect }) => expect.maxLatencyMs !== undefined) ? 2 : 1;
+  const looks = ctx.cluster.routes.some((one) => one.expect.maxLatencyMs !== undefined || hasChosenTimeout(ctx.cluster.limits, one))
+    ? 2
+    : 1;
   const chats =
     looks * ((ways + (isDirect ? 0 : MAX_MEMBERS)) * (testCase.node === undefined ? nodes : 1) + (testCase.node === undefined ? ways : 0));
   return { requests: chats + nodes * (globalIdentities(ctx.cluster).length + 4), completions: chats };

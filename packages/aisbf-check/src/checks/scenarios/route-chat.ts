@@ -12,6 +12,7 @@ import { isUndeclared, needMissing, withData } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
 import { type ChatData, type ChatKind, chatResult } from './chat-result.js';
+import { chatWithinTimeout } from './chat-within-timeout.js';
 import { lookUpDisabled } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { type Members, membersOf } from './members.js';
@@ -69,7 +70,8 @@ function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }:
   const to = destinationOf(testCase);
   const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
   const chat = isUnsafeStream ? omit(declared, ['stream']) : declared;
-  return to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, to, chat);
+  const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, to, chat);
+  return yield* chatWithinTimeout(ctx, route, chat, first);
 }
 
 /** Where the same chat lacks a declaration on every node, it lacks it through the balancer, whatever held that one back. */
