@@ -8,6 +8,9 @@ import { SLOW_CHAT_MS, showsStandstill } from '../patterns/standstills.js';
 import { groupedBy, nodesOf, unique } from './look.js';
 import type { RunView } from './rule.js';
 
+/** After a node goes on, it needs at most this long for the requests that were queued. */
+export const CATCH_UP_MS = 2000;
+
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
 export const wasSentOverHttp = (observation: Observation): observation is HttpObservation =>
@@ -56,15 +59,21 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   );
   const all = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({ provider, calls }));
   const slow = all.filter(({ calls }) => !calls.some(isQuick));
-  if (all.length > 1 && slow.length === all.length) return [];
   // A caller whose every request is slow waits for the lookup of its token, not for its provider.
   const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
   const candidates = slow.filter(
     ({ calls }) =>
       isOnSeveralNodes(view, calls.filter(showsStandstill)) && calls.some(({ question }) => quickCallers.has(question.factors.identity)),
   );
-  return candidates.filter(({ provider, calls }) => {
+  const blockers = candidates.filter(({ provider, calls }) => {
     const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
     return calls.some((call) => !otherCalls.some((other) => mayHaveMet(call, other)));
   });
+  if (all.length === 1 || slow.length < all.length) return blockers;
+  // If no provider is ever quick, all may wait for something that they share, unless the others only queued behind a blocker.
+  const blockingCalls = blockers.flatMap(({ calls }) => calls);
+  const otherCalls = firstChats.filter((call) => !blockingCalls.includes(call));
+  const endedWithBlocker = (call: HttpObservation): boolean =>
+    blockingCalls.some((blocking) => mayHaveMet(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
+  return otherCalls.length > 0 && otherCalls.every(endedWithBlocker) ? blockers : [];
 }

@@ -6,6 +6,9 @@ import { casesNamed, unique } from './look.js';
 import { observationsOf } from './observer/time-verdicts.js';
 import type { Claim, RunView } from './rule.js';
 
+/** A probe that ended sooner than this share of its limit had a shortened wait. */
+const MIN_SHARE_OF_LIMIT = 0.9;
+
 /** Returns the limit that ended a probe, or undefined if it did not time out. */
 function exceededTimeout({ ctx }: RunView, { question, outcome, durationMs }: Observation): Timeout | undefined {
   if (outcome.kind !== 'unanswered') return undefined;
@@ -27,8 +30,13 @@ function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observ
 /** Adds the limits that ended the probes of a claim, each with the key of the cluster file that changes it. */
 export function withTimeouts(view: RunView, claim: Claim): Claim {
   const evidence = casesNamed(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
-  const timeouts = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => exceededTimeout(view, observation) ?? []);
-  const limits = unique(timeouts.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
-  if (limits.length === 0) return claim;
-  return { ...claim, finding: { ...claim.finding, facts: [...claim.finding.facts, `time limit: ${limits.join(', ')}`] } };
+  const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
+    const timeout = exceededTimeout(view, observation);
+    return timeout === undefined ? [] : { ...timeout, isInFull: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };
+  });
+  if (exceeded.length === 0) return claim;
+  const inFull = exceeded.filter(({ isInFull }) => isInFull);
+  const limits = unique((inFull.length > 0 ? inFull : exceeded).map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
+  const fact = `time limit: ${limits.join(', ')}${inFull.length > 0 ? '' : '; the run waited less after an earlier time-out'}`;
+  return { ...claim, finding: { ...claim.finding, facts: [...claim.finding.facts, fact] } };
 }

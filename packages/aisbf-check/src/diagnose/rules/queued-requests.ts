@@ -1,9 +1,12 @@
+import { partition } from 'es-toolkit';
+import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { SLOW_MS } from '../../patterns/slowness.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
 import {
   type BlockingProvider,
   blockingProviders,
+  CATCH_UP_MS,
   endMsOf,
   type HttpObservation,
   isOnSeveralNodes,
@@ -17,8 +20,6 @@ import { observationsOf, restsOnTime } from '../observer/time-verdicts.js';
 import { overProvider } from '../over-provider.js';
 import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
 
-/** After a node goes on, it needs at most this long for the requests that were queued. */
-const CATCH_UP_MS = 2000;
 /** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
 const MAX_QUEUED_CALLS = 4;
 
@@ -29,6 +30,8 @@ const wasDelayed = (testCase: JudgedCase): boolean =>
   restsOnTime(testCase) ||
   testCase.verdict.flaky === true ||
   (failedWith(testCase, 'gateway-error') && count(testCase, 'status') === GATEWAY_TIMEOUT);
+
+const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered' && isTimeout(outcome.class);
 
 const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answered';
 
@@ -42,8 +45,12 @@ function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late:
       question.chat !== undefined &&
       [question.factors.provider, ...(question.chat.providers ?? [])].some((id) => providers.includes(id ?? '')),
   );
-  // If the provider responds through some nodes, a call that is lost on another node is that node's own failure.
-  const ownCalls = slowCalls.some(isAnswered) ? slowCalls.filter(isAnswered) : slowCalls;
+  // A node goes on waiting after the run has given up on a call. A call that is lost on one node only is that node's own failure.
+  const [answeredCalls, lostCalls] = partition(slowCalls, isAnswered);
+  const unfinishedCalls = isOnSeveralNodes(view, lostCalls)
+    ? lostCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
+    : [];
+  const ownCalls = [...answeredCalls, ...unfinishedCalls];
   const waitedForOwnCall = (late: HttpObservation): boolean =>
     ownCalls.some((call) => mayHaveMet(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
   // Applications call the provider too. Their calls show as standstills that no chat of this run explains, on more than one node.
@@ -79,7 +86,7 @@ function propose(view: RunView): readonly Claim[] {
   const stoodInQueue = queueTest(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
   const victims = delayed.filter((testCase) => {
-    const late = observationsOf(testCase, view.seen).filter((observation) => observation.durationMs >= SLOW_MS);
+    const late = observationsOf(testCase, view.seen).filter((observation) => observation.durationMs >= SLOW_MS || hasTimedOut(observation));
     return (
       !reachesBlocker(testCase) && late.length > 0 && late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation))
     );
@@ -92,10 +99,7 @@ function propose(view: RunView): readonly Claim[] {
       // The diagnosis raises it to an error if a declared route failed.
       isHarmless: true,
       suspects: providers.map((level) => ({ factor: 'provider', level })),
-      facts: [
-        ...blockers.map(describe),
-        `${plural(victims.length, 'other test')} waited in the queue of such a node, which says nothing about what they test`,
-      ],
+      facts: [...blockers.map(describe), `${plural(victims.length, 'other test')} only waited in the queue of such a node`],
       explains: [...ownCases.filter((testCase) => testCase.verdict.status !== 'fail'), ...delayed.filter(reachesBlocker), ...victims],
     }),
   ];
