@@ -81,7 +81,10 @@ const budget = z
 
 const convergence = z.strictObject({
   withinSeconds: limit(5).describe('How soon after a change every node must show it.'),
-  inProduction: z.boolean().default(false).describe('True: changes may be tried although the environment is called production.'),
+  inProduction: z
+    .boolean()
+    .default(false)
+    .describe('True: changes may be tried although the name of the environment means production (prod, prd, live).'),
 });
 
 const route = z.strictObject({

@@ -162,7 +162,7 @@ export interface Limits {
 export interface Convergence {
   /** Every node shows a change so soon after it was made. */
   readonly withinSeconds: number;
-  /** True: changes may be made here although the environment is called production. */
+  /** True: changes may be made here although the name of the environment means production. */
   readonly inProduction: boolean;
 }
 

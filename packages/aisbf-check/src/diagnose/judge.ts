@@ -11,6 +11,7 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import { basisOf } from './basis.js';
+import { hasLegacyWrites } from './legacy-writes.js';
 import { mergedView } from './merged-view.js';
 import { withoutOwnDelays } from './observer/without-own-delays.js';
 import { repeatsOf, withoutRepeats, withRepeats } from './repeats.js';
@@ -110,7 +111,13 @@ export function judgeRecord(
   const { cluster, seed } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
-  const ctx: CheckContext = { cluster, contract, seed, ...(soleCallers === undefined ? {} : { soleCallers }) };
+  const ctx: CheckContext = {
+    cluster,
+    contract,
+    seed,
+    ...(soleCallers === undefined ? {} : { soleCallers }),
+    ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
+  };
   const all = seenOf(record.observations);
   const seen = withoutRepeats(record, all);
   const repeats = repeatsOf(record, ctx, all);

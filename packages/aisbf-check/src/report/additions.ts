@@ -49,6 +49,7 @@ export const needsAddition = (testCase: JudgedCase): boolean =>
 const UNSET = new Secret('UNSET', '');
 const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>> = {
   mysql: { mysql: { url: UNSET, writeUrl: UNSET } },
+  testUser: { identities: [{ id: 'probe', kind: 'user', username: 'probe', harness: true, token: UNSET }] },
   entry: { entry: { url: 'http://balancer.invalid' } },
 };
 

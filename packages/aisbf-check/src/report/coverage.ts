@@ -1,4 +1,6 @@
+import type { CheckContext } from '../checks/core/check.js';
 import { DECLARATIONS, type DeclarationName, declarationOf } from '../checks/core/declare.js';
+import { missingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase, RunView } from '../diagnose/rule.js';
 import type { Allowance } from '../model/effect.js';
@@ -31,9 +33,11 @@ function lacking(area: string, cases: readonly JudgedCase[]): readonly NotCovere
 }
 
 /** A row that is written there and looked for on every node: the only proof that takes no completion, and what `revocation` changes. */
-function databaseCoverage({ mysql, allow }: Cluster): readonly NotCovered[] {
+function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
+  const { mysql, allow } = ctx.cluster;
   if (mysql === undefined) return [missing('database', 'mysql')];
-  if (mysql.writeUrl === undefined) return [missing('database writes', 'writeUrl')];
+  const undeclared = missingForCanary(ctx);
+  if (undeclared !== undefined) return [missing('database writes', undeclared)];
   return allow.includes('mutates') ? [] : [needsAllow('database writes', 'mutates')];
 }
 
@@ -73,7 +77,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
     evaluated: summaries.filter(({ cells }) => cells.pass + cells.fail > 0).length,
     of: summaries.length,
     notCovered: [
-      ...databaseCoverage(cluster),
+      ...databaseCoverage(view.ctx),
       ...cacheCoverage(cluster, of('shared-cache')),
       ...(cluster.entry === undefined ? [missing('balancer', 'entry')] : lacking('nodes behind the balancer', reach)),
       ...routeCoverage(cluster, of('route-matrix')),

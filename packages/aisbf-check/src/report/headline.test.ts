@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aCheck, aFinding, judged, viewOf } from '../../testing/report/a-view.js';
+import { aCheck, aFinding, judged, cluster as shop, viewOf } from '../../testing/report/a-view.js';
 import { undeclared } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { Secret } from '../model/secret.js';
@@ -8,8 +8,9 @@ import { headlineOf } from './headline.js';
 
 const secret = new Secret('X', 'x');
 const route = { id: 'chat', model: 'autoselect:chat', identities: ['ops'], expect: { status: 200 } };
+const identities = shop.identities.map((identity) => ({ ...identity, harness: identity.kind === 'user' }));
 /** Everything that the headline looks for. */
-const WHOLE: Partial<Cluster> = { mysql: { url: secret, writeUrl: secret }, routes: [route], allow: ['spends', 'mutates'] };
+const WHOLE: Partial<Cluster> = { identities, mysql: { url: secret, writeUrl: secret }, routes: [route], allow: ['spends', 'mutates'] };
 
 const green = judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine');
 const routeGreen = judged({ check: 'route-matrix', node: 'n1', route: 'chat' }, 'pass', 'fine');
@@ -82,7 +83,8 @@ describe('what is covered', () => {
       'every identity on every node (budget of 100 completions)',
       { cluster: { budget: { completions: 100 } }, completionsForAll: 288 },
     ],
-    ['a global identity', 'inventory (add a global token)', { cluster: { identities: [] } }],
+    ['a global identity', 'inventory (add a global token)', { cluster: { identities: identities.filter(({ kind }) => kind === 'user') } }],
+    ['a test user', 'database writes (add a test user)', { cluster: { identities: shop.identities } }],
   ])('without %s: %s', (_name, missing, one) => {
     expect(lineOf([green, routeGreen], one)).toBe(`PASS  2 tests passed in 2 of 3 checks. Not tested: ${missing}.`);
     for (const { example } of documentOf([green], one).coverage.notCovered) expect(example).toMatch(/: |--allow/);

@@ -103,6 +103,15 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
   };
 }
 
+/** Earlier runs wrote canary rows of any user. The lab needs a dedicated test user to send the same probes. */
+function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Identity[] {
+  const { identities, allow, mysql } = cluster;
+  const wroteRows = legacyWrites === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
+  if (!wroteRows || identities.some(({ harness }) => harness === true)) return identities;
+  const user = identities.find(({ kind }) => kind === 'user');
+  return identities.map((identity) => (identity === user ? { ...identity, harness: true } : identity));
+}
+
 /** A user's rotations, and further providers of one, are rows that the lab does not write. */
 function canBeMade(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
   if (kind === 'user-rotation' || kind === 'user-autoselect') return false;
@@ -146,7 +155,7 @@ export function recordedShape(view: RunView): RecordedShape {
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
   const [selector = providerOf('alpha', undefined, MODEL)] = providers;
   const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
-  const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
+  const identities = withTestUser(view).map((identity) => identityOf(identity, cluster.routes, targetOf));
   const [made, left] = [true, false].map((wanted) =>
     cluster.routes.filter((route) => canBeMade(route, targetOf(route), identities) === wanted),
   );

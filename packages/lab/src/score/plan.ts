@@ -85,8 +85,8 @@ function inDrawnSizes(cases: readonly FaultCase[], seed: number): readonly Fault
     for (;;) {
       const size = drawnSize('aisbf-0.99', random, MIN_TO_COMPARE);
       const spec = narrow(labSpec(size), size);
-      // Without a user no check reaches the database.
-      if (!spec.identities.some(({ kind }) => kind === 'user') || spec.routes.length < MIN_TO_COMPARE) continue;
+      // Without the dedicated test user no check writes to the database.
+      if (!spec.identities.some(({ harness }) => harness === true) || spec.routes.length < MIN_TO_COMPARE) continue;
       const fault = findFault(id, labSpec({ nodes: NODES })).fault;
       if (!fault.isPossible(spec)) continue;
       const inUse = providersInUse(spec);

@@ -179,9 +179,10 @@ test('a listing before it changes nothing: the nodes are made to look again', ()
   );
 });
 
-test('without an account of a declared user it has no subject, nor in production', () => {
+test('without an account of the dedicated test user it has no subject, nor in production', () => {
   const dashboards = (baseCluster.dashboards ?? []).filter(({ username }) => username !== 'alice');
-  expect(configConvergence.notApplicable(context({ dashboards }))).toMatch(/dashboard login of one of the users/);
+  expect(configConvergence.notApplicable(context({ dashboards }))).toMatch(/dashboard login of the dedicated test user/);
+  expect(configConvergence.notApplicable(context({ identities: [{ ...alice, harness: false }] }))).toMatch(/add .*harness: true/);
   expect(configConvergence.notApplicable(context({ identities: [{ ...alice, username: 'Alice' }] }))).toMatch(/login/);
   const { mysql: _, ...without } = context().cluster;
   expect(configConvergence.notApplicable({ ...context(), cluster: without })).toMatch(/MySQL/);

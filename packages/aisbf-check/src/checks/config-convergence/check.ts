@@ -4,7 +4,7 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { noneDeclared, toDeclare } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { allowed, probedNodes } from '../core/nodes.js';
+import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
 import { type ChangeWords, judgeChanges } from '../scenarios/changes.js';
@@ -46,11 +46,12 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   title: 'every node shows a change made on the dashboard of one node within the declared time',
   layer: 'database',
   severity: 'error',
-  version: 1,
+  version: 2,
   notApplicable(ctx) {
     if (ctx.cluster.mysql === undefined) return noneDeclared('mysql');
     if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
-    if (personOf(ctx) === undefined) return `needs the dashboard login of one of the users; ${toDeclare('dashboard')}`;
+    if (writableUsers(ctx).length === 0) return noneDeclared('testUser');
+    if (personOf(ctx) === undefined) return `needs the dashboard login of the dedicated test user; ${toDeclare('dashboard')}`;
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : notForHere(ctx);
   },
   needs: () => [['mutates']],
@@ -62,7 +63,7 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length + MAX_ANCHORS * mostOfSeries(ctx), completions: 0 }),
   *judge({ node = '' }, ctx) {
     const person = personOf(ctx);
-    if (person === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of a declared user');
+    if (person === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
     return allowed(ctx, 'mutates') ? yield* judgeNode(ctx, person, node) : mutatesNotAllowed('something is saved');
   },
 });

@@ -1,7 +1,7 @@
 import type { DashboardAccount, Identity } from '../../cluster-file/cluster.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
-import { userIdentities } from '../core/nodes.js';
+import { writableUsers } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
 /** Prefix of the rotations that this tool creates. It also finds the leftovers of a killed run. */
@@ -19,9 +19,9 @@ export interface Person {
   readonly identity: Identity;
 }
 
-/** The dedicated test user first. An account in the nodes' own files saves into the files of one node, and nothing carries them to the others. */
+/** The dedicated test user with its dashboard login; undefined if the cluster file lacks either. */
 export function personOf(ctx: CheckContext): Person | undefined {
-  for (const identity of userIdentities(ctx.cluster)) {
+  for (const identity of writableUsers(ctx)) {
     const account = ctx.cluster.dashboards?.find(({ username }) => username === identity.username);
     if (account !== undefined) return { account, identity };
   }

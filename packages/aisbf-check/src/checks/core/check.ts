@@ -14,6 +14,11 @@ export interface CheckContext {
   readonly seed: string;
   /** Left out: every identity calls its routes on every node. */
   readonly soleCallers?: SoleCallers;
+  /**
+   * Set only while a stored record is judged whose run wrote rows of any declared user, and took no name but `production` for production.
+   * The checks then look for the probes that this run sent.
+   */
+  readonly legacyWrites?: true;
 }
 
 /** Upper bound of what a test case can ask for, over all stages. */

@@ -21,6 +21,13 @@ export function userIdentities(cluster: Cluster): readonly Identity[] {
 /** Returns the routes whose chats should complete. A route that expects a rejection gives other checks no completion to work with. */
 export const completingRoutes = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
 
+/** The dedicated test user, if the cluster file declares one. */
+export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
+
+/** The users whose rows a check may write: the dedicated test user, or nobody. */
+export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly Identity[] =>
+  userIdentities(cluster).filter(({ harness }) => harness === true || legacyWrites === true);
+
 export const identityOf = (cluster: Cluster, id: string): Identity | undefined => cluster.identities.find((identity) => identity.id === id);
 
 /** Whether a person allowed the effect; reading always is. */

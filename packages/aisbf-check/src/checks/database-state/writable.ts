@@ -4,6 +4,7 @@ import { afterAll, type Judging, observe, type Responses } from '../core/judging
 import { allowed } from '../core/nodes.js';
 import { fail, mutatesNotAllowed, pass, undeclared, withData } from '../core/results.js';
 import { withoutResponse } from '../core/without-response.js';
+import { missingForCanary } from '../scenarios/canary-row.js';
 import type { DatabaseStateKind } from './kind.js';
 import { refusalsFor } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';
@@ -53,6 +54,9 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   if (!isReadOnly) return lost ?? pass('MySQL takes writes', evidence);
   if (tookWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
-  const couldWrite = ctx.cluster.mysql?.writeUrl !== undefined && !allowed(ctx, 'mutates');
-  return withData<DatabaseStateKind>(couldWrite ? mutatesNotAllowed(reason) : undeclared('writeUrl', reason), { readOnly: true });
+  const missing = missingForCanary(ctx);
+  const couldWrite = missing === undefined && !allowed(ctx, 'mutates');
+  return withData<DatabaseStateKind>(couldWrite ? mutatesNotAllowed(reason) : undeclared(missing ?? 'writeUrl', reason), {
+    readOnly: true,
+  });
 }

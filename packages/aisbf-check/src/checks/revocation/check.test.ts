@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { baseCluster, context } from '../../../testing/checks/context.js';
+import { alice, baseCluster, context } from '../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
 import { type Edit, instead, type Where } from '../../../testing/stored/edits.js';
 import { goesRed } from '../../../testing/stored/reds.js';
@@ -121,10 +121,9 @@ const NO_USER: Outcome = {
   answer: { kind: 'convergence', changes: [{ name: 'added', made: returning([], 0), watched: [] }], problems: [] },
 };
 
-test('one token serves all nodes, leaves nothing behind, and a user that is not there is passed over for the next', () => {
-  const edits = [instead(({ key }) => key.includes('the life of a token of probe'), NO_USER)];
-  const { sent, results } = rerun({ checks: [revocation], edits });
-  expect(sent.map(({ kind }) => kind)).toEqual(['convergence', 'convergence']);
+test('one token serves all nodes and leaves nothing behind', () => {
+  const { sent, results } = rerun({ checks: [revocation] });
+  expect(sent.map(({ kind }) => kind)).toEqual(['convergence']);
   expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
   for (const { changes, teardown } of sent.filter((request) => request.kind === 'convergence')) {
     const added = changes[0]?.make;
@@ -135,8 +134,9 @@ test('one token serves all nodes, leaves nothing behind, and a user that is not 
   }
 });
 
-test('no user at all in the database is a missing need', () => {
-  const { results } = rerun({ checks: [revocation], edits: [instead(isSeries, NO_USER)] });
+test('no other user stands in for a test user that the database lacks', () => {
+  const { sent, results } = rerun({ checks: [revocation], edits: [instead(isSeries, NO_USER)] });
+  expect(sent.map(({ key }) => key)).toEqual([expect.stringContaining('a token of probe')]);
   expect(results.get(`revocation/${N}`)).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
 });
 
@@ -146,14 +146,17 @@ test('production is left alone unless the cluster file says otherwise; labs and 
   expect(revocation.notApplicable({ ...context(), cluster: undeclared })).toMatch(/labs and staging only/);
   expect(applies({ convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/production/);
   expect(applies({ environment: 'Production', convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/Production/);
+  expect(applies({ environment: 'eu-prod', convergence: { withinSeconds: 5, inProduction: false } })).toMatch(/inProduction: true/);
   expect(revocation.notApplicable({ ...context(), cluster: { ...undeclared, environment: 'staging' } })).toBeUndefined();
   expect(applies({})).toBeUndefined();
 });
 
-test('without an account that writes, or a user, it has no subject', () => {
+test('without an account that writes, or a dedicated test user, it has no subject', () => {
   const { mysql: _, ...without } = context().cluster;
   expect(revocation.notApplicable({ ...context(), cluster: without })).toMatch(/writeUrl/);
-  expect(revocation.notApplicable(context({ identities: [] }))).toMatch(/user identity/);
+  expect(revocation.notApplicable(context({ identities: [{ ...alice, harness: false }] }))).toMatch(
+    /no dedicated test user; add .*harness: true/,
+  );
 });
 
 test('a node that was not waited for, since the run was interrupted, is not accused', () => {

@@ -1,8 +1,9 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
-import { allowed, probedNodes, userIdentities } from '../core/nodes.js';
+import { allowed, probedNodes } from '../core/nodes.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
 import { mostSends } from '../core/retries.js';
+import { missingForCanary } from '../scenarios/canary-row.js';
 import { type ChangeKind, type ChangeWords, judgeChanges } from '../scenarios/changes.js';
 import { notForHere, windowMs } from '../scenarios/convergence.js';
 import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
@@ -30,10 +31,10 @@ export const revocation: Check<ChangeKind> = defineCheck({
   title: 'every node knows a new token, and refuses a revoked one, within the declared time',
   layer: 'auth',
   severity: 'critical',
-  version: 1,
+  version: 2,
   notApplicable(ctx) {
-    if (ctx.cluster.mysql?.writeUrl === undefined) return noneDeclared('writeUrl');
-    if (userIdentities(ctx.cluster).length === 0) return noneDeclared('user');
+    const missing = missingForCanary(ctx);
+    if (missing !== undefined) return noneDeclared(missing);
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : notForHere(ctx);
   },
   needs: () => [['mutates']],
@@ -47,7 +48,7 @@ export const revocation: Check<ChangeKind> = defineCheck({
     if (!allowed(ctx, 'mutates')) return mutatesNotAllowed('this check adds and removes a token in the database');
     const series = yield* watchedToken(ctx, changeNames);
     return series === undefined
-      ? needMissing('a user', 'no declared user is in the declared database')
+      ? needMissing('a user', 'the dedicated test user is not in the declared database')
       : yield* judgeChanges(series, node, words);
   },
 });

@@ -2,6 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import { MARK } from '../config-convergence/person.js';
 import type { Check, CheckContext } from '../core/check.js';
 import { toDeclare } from '../core/declare.js';
+import { testUserOf } from '../core/nodes.js';
 import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
@@ -28,10 +29,6 @@ const LISTINGS: readonly Listing[] = [
   { id: 'models', project: ownModels },
 ];
 
-/** The one user whose listings may be read: they freeze what a node knows of that user until it restarts (docs/internals/aisbf 8, 12.H). */
-const harnessUser = ({ cluster }: CheckContext): Identity | undefined =>
-  cluster.identities.find(({ kind, harness, username }) => harness === true && kind === 'user' && username !== undefined);
-
 function itemOf(ctx: CheckContext, { id, username = '' }: Identity, { id: item, project, rows }: Listing): AgreementItem {
   const path = item === 'models' ? 'models' : item;
   const [column, table] = rows ?? [];
@@ -53,7 +50,8 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",
   items: (ctx) => {
-    const user = harnessUser(ctx);
+    // Reading a user's listings freezes what a node knows of that user until it restarts (docs/internals/aisbf 8, 12.H).
+    const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => itemOf(ctx, user, listing));
   },
   none: `needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node; ${toDeclare('testUser')}`,

@@ -4,7 +4,7 @@ import type { BracketRequest } from '../../model/probe-request.js';
 import type { ProbeKind, TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
-import { allowed, probedNodes, userIdentities } from '../core/nodes.js';
+import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { bracketRequest } from '../probes/bracket.js';
@@ -31,7 +31,13 @@ export function countOf(outcome: Outcome | undefined): number | undefined {
   return n === undefined || n === null ? undefined : Number(n);
 }
 
-export const mayInsert = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && ctx.cluster.mysql?.writeUrl !== undefined;
+/** What the cluster file lacks for a canary row; undefined if it lacks nothing. */
+export function missingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
+  if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
+  return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
+}
+
+export const mayInsert = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && missingForCanary(ctx) === undefined;
 
 /** A canary row, and what came of it. */
 export interface Canary {
@@ -48,14 +54,14 @@ const isAbsent = ({ outcome }: Observation): boolean =>
   outcome.answer.problems.length === 0;
 
 /**
- * Inserts a canary row for the first declared user that the database has, while every node is asked for it. Undefined where that is not allowed,
- * not declared, or the database has none of the users.
+ * Inserts a canary row for the dedicated test user, while every node is asked for it. Undefined where that is not allowed, not declared, or the
+ * database lacks that user.
  */
 export const canaryRow = shared(
   () => '',
   function* (ctx, _: undefined): Judging<Canary | undefined> {
     if (!mayInsert(ctx)) return undefined;
-    for (const identity of userIdentities(ctx.cluster)) {
+    for (const identity of writableUsers(ctx)) {
       const bracket = canaryBracket(ctx, identity);
       const observation = yield* observe(bracket);
       if (!isAbsent(observation)) return { identity, bracket, observation };

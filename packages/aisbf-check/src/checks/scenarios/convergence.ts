@@ -1,5 +1,6 @@
 import type { Convergence } from '../../cluster-file/cluster.js';
 import type { CheckContext } from '../core/check.js';
+import { isProductionName } from './production.js';
 
 /**
  * Nodes keep nothing of what is looked up in the database (docs/internals/aisbf 2), so they show a change at once; the rest is for databases that
@@ -11,12 +12,10 @@ const declared = (ctx: CheckContext): Convergence => ctx.cluster.convergence ?? 
 
 export const windowMs = (ctx: CheckContext): number => declared(ctx).withinSeconds * 1000;
 
-/** The environment of a cluster file that names none. */
-const PRODUCTION = 'production';
-
 /** Why changes must not be tried here; undefined where they may. Besides, `mutates` has to be allowed. */
 export function notForHere(ctx: CheckContext): string | undefined {
   const { environment } = ctx.cluster;
-  if (environment.toLowerCase() !== PRODUCTION || declared(ctx).inProduction) return undefined;
+  const isProduction = ctx.legacyWrites ? environment.toLowerCase() === 'production' : isProductionName(environment);
+  if (!isProduction || declared(ctx).inProduction) return undefined;
   return `changes are tried in labs and staging only, and this environment is called ${environment} (convergence.inProduction: true lifts that)`;
 }

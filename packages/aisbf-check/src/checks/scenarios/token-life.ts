@@ -3,7 +3,7 @@ import type { Observation } from '../../model/observation.js';
 import type { Change, ConvergenceRequest, HttpRequest, Sight, Step } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging, observe } from '../core/judging.js';
-import { probedNodes, userIdentities } from '../core/nodes.js';
+import { probedNodes, writableUsers } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { convergenceRequest } from '../probes/convergence.js';
@@ -67,13 +67,13 @@ const isShownNowhere = ({ outcome }: Observation): boolean =>
   outcome.answer.changes[0]?.watched.every(({ shown }) => shown === undefined) === true;
 
 /**
- * Changes a token of the first declared user whom the database has, while every node is watched. Undefined where it has none of them. Checks that
- * want the same changes share them.
+ * Changes a token of the dedicated test user while every node is watched. Undefined where the database lacks that user. Checks that want the
+ * same changes share them.
  */
 export const watchedToken = shared(
   (names: readonly ChangeName[]) => names.join(),
   function* (ctx, names): Judging<ConvergenceRequest | undefined> {
-    for (const identity of userIdentities(ctx.cluster)) {
+    for (const identity of writableUsers(ctx)) {
       const request = tokenLife(ctx, identity, names);
       const observation = yield* observe(request);
       if (isAbsent(observation)) continue;

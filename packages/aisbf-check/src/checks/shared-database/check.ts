@@ -3,9 +3,9 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { type Attempt, attempt, type Judging } from '../core/judging.js';
-import { allowed, probedNodes, userIdentities } from '../core/nodes.js';
+import { allowed, probedNodes, userIdentities, writableUsers } from '../core/nodes.js';
 import { fail, needMissing, undeclared, withData } from '../core/results.js';
-import { mayInsert } from '../scenarios/canary-row.js';
+import { mayInsert, missingForCanary } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { usageProbe } from '../scenarios/usage-probe.js';
 import { completionRoute } from '../scenarios/usage-rows.js';
@@ -21,7 +21,7 @@ const CHECK = 'shared-database';
 
 /** Any of these proves what reading cannot, with what is declared. */
 const waysBeyondReading = (ctx: CheckContext): readonly Effect[] => [
-  ...(ctx.cluster.mysql?.writeUrl === undefined ? [] : ['mutates' as const]),
+  ...(missingForCanary(ctx) === undefined ? ['mutates' as const] : []),
   ...(completionRoute(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
@@ -36,7 +36,9 @@ function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestR
 /** Nothing that was tried or allowed tells more than reading does. */
 function readingOnly(ctx: CheckContext, node: string): ProbeResult {
   const ways = waysBeyondReading(ctx);
-  if (ways.length === 0) return undeclared('writeUrl', `reading alone cannot prove that ${node} uses the declared database`);
+  const missing = missingForCanary(ctx);
+  if (ways.length === 0 && missing !== undefined)
+    return undeclared(missing, `reading alone cannot prove that ${node} uses the declared database`);
   const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
   const open = ways.filter((effect) => !allowed(ctx, effect));
   return needMissing(ways.join(' or '), reason, [], open.length === 0 ? {} : { allow: open.join(' or ') });
@@ -78,7 +80,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   title: 'every node uses the shared database',
   layer: 'database',
   severity: 'error',
-  version: 1,
+  version: 2,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
   needs(ctx): readonly (readonly Effect[])[] {
     const ways = waysBeyondReading(ctx).map((effect) => [effect]);
@@ -99,7 +101,10 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     const users = userIdentities(ctx.cluster).length;
     const bracket = 4 + probedNodes(ctx.cluster).length;
     const usage = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
-    return { requests: users + 1 + (mayInsert(ctx) ? users * bracket + mostLateSends(ctx) : 0) + usage * 3, completions: usage };
+    return {
+      requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * bracket + mostLateSends(ctx) : 0) + usage * 3,
+      completions: usage,
+    };
   },
   *judge({ node, part }, ctx) {
     if (node !== undefined) return yield* judgeNode(ctx, node);
