@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { observe } from '../../packages/aisbf-check/src/checks/core/judging.js';
 import { bracketRequest } from '../../packages/aisbf-check/src/checks/probes/bracket.js';
 import { redisRequest } from '../../packages/aisbf-check/src/checks/probes/redis.js';
@@ -6,6 +6,7 @@ import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js'
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
+import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
 import {
   checkSending,
   clusterOf,
@@ -89,6 +90,39 @@ test('what could not be taken away is told', async () => {
   const outcome = observationsOf(events).find(({ question: request }) => request.key === bracket.key)?.outcome;
   expect(responseOf(outcome).problems).toEqual([expect.stringContaining('nowhere')]);
   expect(events.at(-1)).toMatchObject({ problems: [expect.stringContaining('Please')] });
+});
+
+test('the statement that is printed for a row that stays removes it, whatever characters its values have', async () => {
+  await using server = await httpServer((_request, response) => response.end('{}'));
+  const params = ["it's a back\\slash, isn't it?"];
+  const withNote = (title: string, sql: string) => sqlRequest({ title, sql, params, account: 'write', effect: 'mutates' });
+  const setup = [withNote('put', 'INSERT INTO tokens (note) VALUES (?)')];
+  // The reading account may not delete.
+  const teardown = [{ ...withNote('take', 'DELETE FROM tokens WHERE note = ?'), account: 'read' as const }];
+  const events: TestDataEvent[] = [];
+  const check = checkSending('one', [bracketOf([get(node('n1'), '/health')], { setup, teardown })]);
+  await eventsOf(clusterAt(server.url), [check], { onTestData: (event) => events.push(event) });
+  expect(events.map(({ state }) => state)).toEqual(['written', 'left']);
+  expect(await rowsLeft()).toBe(1);
+  await stores.mariadb.script(`USE shop; ${events[1]?.removal}`);
+  expect(await rowsLeft()).toBe(0);
+});
+
+test('canary keys that Redis does not let the run delete are reported with the command that does', async () => {
+  await stores.redis.command('ACL', 'SETUSER', 'default', '-del');
+  onTestFinished(async () => void (await stores.redis.command('ACL', 'SETUSER', 'default', '+del')));
+  const listKeys = () => stores.redis.command('KEYS', 'p:aisbf-check:canary:*');
+  const events: TestDataEvent[] = [];
+  const check = checkSending('one', function* () {
+    yield* observe(redisRequest({ name: 'watch', canariesUnder: ['p:'] }));
+    yield* observe(redisRequest({ name: 'watched', afterMs: 200 }));
+  });
+  await eventsOf(clusterAt('http://127.0.0.1:1'), [check], { onTestData: (event) => events.push(event) });
+  expect(events.map(({ state }) => state)).toEqual(['written', 'left']);
+  expect(await listKeys()).not.toEqual([]);
+  await stores.redis.command('ACL', 'SETUSER', 'default', '+del');
+  await stores.redis.command('DEL', ...(events[1]?.removal.replaceAll('"', '').split(' ').slice(1) ?? []));
+  expect(await listKeys()).toEqual([]);
 });
 
 test('a bracket without its allowance writes nothing', async () => {

@@ -154,12 +154,28 @@ test('what was put there is taken away also when the run is interrupted meanwhil
   expect(await rowsLeft()).toBe(0);
 });
 
+test('an interruption lets a save finish, so that the removal cannot overtake it', async () => {
+  const stop = new AbortController();
+  const handled: string[] = [];
+  await using server = await httpServer(async (request, response) => {
+    stop.abort(new Error('Ctrl-C'));
+    if (request.method === 'POST') await rowsLeft();
+    handled.push(request.method ?? '');
+    response.end('{}');
+  });
+  const step = (method: 'POST' | 'DELETE') => get(node('n1'), '/item', { method, effect: 'mutates', key: method });
+  const request = life([], { changes: [change('added', step('POST'), [], TIMEOUT_MS)], teardown: [step('DELETE')] });
+  const events = await eventsOf(clusterAt([server.url]), [checkSending('one', [request])], { signal: stop.signal });
+  expect(inResponse(observationsOf(events).at(-1)?.outcome, 'added')?.made.kind).toBe('answered');
+  expect(handled).toEqual(['POST', 'DELETE']);
+});
+
 test('what could not be taken away is told', async () => {
   await using server = await lookingNode();
   const request = life(['n1'], { teardown: [write('broken', 'DELETE FROM nowhere')] });
   const events = await eventsOf(clusterAt([server.url]), [checkSending('one', [request])]);
   expect(responseOf(observationsOf(events).at(-1)?.outcome).problems).toEqual([expect.stringContaining('nowhere')]);
-  expect(events.at(-1)).toMatchObject({ problems: [expect.stringContaining('Please')] });
+  expect(events.at(-1)).toMatchObject({ problems: [expect.stringMatching(/Please run:\nDELETE FROM nowhere;$/)] });
 });
 
 test('a statement that fails in the setup is the outcome, and nothing is sent', async () => {

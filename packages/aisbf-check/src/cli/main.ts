@@ -3,6 +3,7 @@ import { packageInfo } from '../model/package-info.js';
 import { runnable } from '../model/runnable.js';
 import type { ProgressStream } from '../report/progress.js';
 import { changesCommand } from './changes.js';
+import { surviveClosedTerminal } from './closed-terminal.js';
 import { grouped, OTHER_COMMANDS } from './command-groups.js';
 import { addedCommands, packageWith } from './command-packages.js';
 import { compareCommand } from './compare.js';
@@ -108,6 +109,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       ended.code = code;
     },
   };
+  surviveClosedTerminal();
   const outputLost = watchOutput(process.stdout, (text) => void process.stderr.write(text));
   try {
     const program = await programOf(argv, io);

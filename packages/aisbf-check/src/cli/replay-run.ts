@@ -128,6 +128,7 @@ export async function replay(path: string, options: ReplayOptions, io: Io): Prom
     replayOf: basename(path),
     record: to === undefined ? undefined : shortPath(to, io.cwd),
     signal: interrupt.signal,
+    onTestData: interrupt.onTestData,
   });
   const cases = wanted.map((judged) =>
     replayedCase(

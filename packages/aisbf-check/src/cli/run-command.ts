@@ -59,6 +59,7 @@ async function probe({ cluster, checks }: Subject, selected: Selected, options: 
       failOn: options.failOn,
       baseline,
       signal: interrupt.signal,
+      onTestData: interrupt.onTestData,
       timeoutMs,
       onEvent(event) {
         // bin/start.js tunes V8 by it.

@@ -211,6 +211,8 @@ export interface ConvergenceRequest extends Base {
   readonly setup: readonly Step[];
   readonly changes: readonly Change[];
   readonly teardown: readonly Step[];
+  /** The statement that removes by hand what a teardown over HTTP removes. It is only printed, if that teardown fails. */
+  readonly manualTeardown?: SqlRequest;
   /** Asked at the very end, whatever they answer. */
   readonly afterwards: readonly HttpRequest[];
 }

@@ -74,8 +74,8 @@ export async function runBatch(session: Session, requests: readonly ProbeRequest
   const free = plain.filter(isFree);
   const others = plain.filter((request) => !isFree(request));
   await Promise.all([
-    ...bracketGroups(brackets).map((group) => runBrackets(session, group)),
-    ...requests.filter(isConvergence).map((request) => runConvergence(session, request)),
+    ...bracketGroups(brackets).map((group) => session.finishBeforeClose(runBrackets(session, group))),
+    ...requests.filter(isConvergence).map((request) => session.finishBeforeClose(runConvergence(session, request))),
     // All at once: one that waits for a lock or its turn must not keep those behind it waiting.
     ...inSendingOrder(others).map((request) => sendOne(session, request)),
     inLanes(free, placeName, session.capacity, (request) => sendNow(session, request)),

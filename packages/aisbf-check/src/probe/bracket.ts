@@ -7,13 +7,13 @@ import { safeOutcome } from './safe-outcome.js';
 import { forbiddenByHarm, interrupted, sendHttp } from './send-http.js';
 import { readWithin, runStatement } from './send-store.js';
 import type { Session } from './session.js';
+import { Teardown } from './teardown.js';
 
 /** One bracket on its way. `ended` is set where it came to nothing before its stimuli. */
 interface Course {
   readonly bracket: BracketRequest;
   before: readonly Outcome[];
-  /** True once a row may have been put there: also where nobody answered in time. */
-  wrote: boolean;
+  readonly teardown: Teardown<BracketRequest>;
   readonly problems: string[];
   meanwhile?: Promise<BracketResponse['meanwhile']>;
   ended?: Outcome;
@@ -27,7 +27,7 @@ interface Course {
  */
 export async function runBrackets(session: Session, brackets: readonly BracketRequest[]): Promise<void> {
   const fromMs = session.now();
-  const courses = brackets.map((bracket): Course => ({ bracket, before: [], wrote: bracket.setup.length === 0, problems: [] }));
+  const courses = brackets.map((bracket): Course => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));
   for (const course of courses) refuse(session, course);
   const unlock = await session.locks.acquire(bearersToHold(going(courses).map((course) => course.bracket)));
   try {
@@ -91,8 +91,7 @@ async function pass(session: Session, courses: readonly Course[]): Promise<void>
 
 async function prepare(session: Session, course: Course): Promise<void> {
   for (const statement of course.bracket.setup) {
-    const outcome = await safeOutcome(() => runStatement(session, statement));
-    if (outcome.kind === 'answered' || (outcome.kind === 'unanswered' && outcome.class === 'store-timeout')) course.wrote = true;
+    const outcome = await course.teardown.write(statement, () => safeOutcome(() => runStatement(session, statement)));
     if (outcome.kind === 'answered') continue;
     course.ended = outcome;
     return;
@@ -142,13 +141,10 @@ function noteRemoved(course: Course, rows: number | undefined): void {
 }
 
 async function tearDown(session: Session, course: Course): Promise<void> {
-  for (const statement of course.bracket.teardown) {
+  const problems = await course.teardown.run(async (statement) => {
     const outcome = await safeOutcome(() => runStatement(session, statement));
     if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') noteRemoved(course, outcome.answer.affected);
-    if (outcome.kind === 'answered' || !course.wrote) continue;
-    const why = outcome.kind === 'unanswered' ? outcome.message : outcome.detail;
-    const text = `Failed to clean up what ${course.bracket.key} put there (${statement.key}): ${why}.`;
-    course.problems.push(text);
-    session.problem(`${text} Please look for its rows by their description; the next run removes them too.`);
-  }
+    return outcome;
+  });
+  course.problems.push(...problems);
 }

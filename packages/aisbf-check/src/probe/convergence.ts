@@ -1,6 +1,6 @@
 import { pauseAfter } from '../checks/core/retries.js';
 import { shows } from '../checks/core/sight.js';
-import type { ConvergenceResponse, ErrorClass, Outcome, Watched } from '../model/observation.js';
+import type { ConvergenceResponse, Outcome, Watched } from '../model/observation.js';
 import type { Change, ConvergenceRequest, HttpRequest, Step, Watcher } from '../model/probe-request.js';
 import { forbiddenEffect, withheld } from './gate.js';
 import { knownSilence } from './look-ups.js';
@@ -9,6 +9,7 @@ import { safeOutcome } from './safe-outcome.js';
 import { interrupted, sendUnrecorded, type Tried } from './send-http.js';
 import { readWithin, runStatement } from './send-store.js';
 import type { Session } from './session.js';
+import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
 /**
  * Makes changes and watches them arrive: setup, then change after change, each asked for of all nodes at once, then teardown. Teardown
@@ -23,39 +24,21 @@ export async function runConvergence(session: Session, request: ConvergenceReque
   }
   const problems: string[] = [];
   const changes: Made[] = [];
+  const teardown = new Teardown(session, request);
   const failed = await inTurn(request.setup, (step) => make(session, step));
   try {
-    if (failed === undefined) await changeAll(session, request, changes);
+    if (failed === undefined) await changeAll(session, request, teardown, changes);
   } finally {
-    if (changes.some(({ made }) => mayBeDone(made))) problems.push(...(await tearDown(session, request)));
+    if (changes.some(({ made }) => mayHaveArrived(made))) {
+      const send = (step: Step) => (step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendAnyway(session, step));
+      problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
+      await sendAfterwards(session, request);
+    }
     session.observe(request, failed ?? { kind: 'answered', answer: { kind: 'convergence', changes, problems } }, fromMs);
   }
 }
 
 type Made = ConvergenceResponse['changes'][number];
-
-/** Nothing was done, whoever it was asked of. */
-const NEVER_DONE: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
-  'refused',
-  'connect-timeout',
-  'dns',
-  'tls',
-  'unreachable',
-  'proxy',
-  'observer',
-  'store-refused',
-  'store-rejected',
-  'store-denied',
-  'store-tls',
-  'store-unknown-database',
-  'store-unready',
-  'store-connection-limit',
-  'store-locked',
-  'store-read-only',
-  'store-error',
-]);
-
-const mayBeDone = (made: Outcome): boolean => made.kind === 'answered' || (made.kind === 'unanswered' && !NEVER_DONE.has(made.class));
 
 /** Before anything is written: it must be payable to ask everybody once about everything. */
 function unpaid(session: Session, { changes }: ConvergenceRequest): Outcome | undefined {
@@ -74,9 +57,6 @@ async function inTurn(steps: readonly Step[], take: (step: Step) => Promise<Outc
   return undefined;
 }
 
-const succeeded = (outcome: Outcome): boolean =>
-  outcome.kind === 'answered' && (outcome.answer.kind !== 'http' || (outcome.answer.status >= 200 && outcome.answer.status < 300));
-
 async function make(session: Session, step: Step): Promise<Outcome> {
   if (step.kind === 'sql') return safeOutcome(() => runStatement(session, step));
   const { outcome, fromMs, sent } = await sendUnrecorded(session, step);
@@ -88,10 +68,17 @@ const tookEffect = (made: Outcome): boolean =>
   succeeded(made) && !(made.kind === 'answered' && made.answer.kind === 'sql' && made.answer.affected === 0);
 
 /** @param done filled change by change, so that it holds what came before a failure of ours */
-async function changeAll(session: Session, { changes }: ConvergenceRequest, done: Made[]): Promise<void> {
+async function changeAll(
+  session: Session,
+  { changes }: ConvergenceRequest,
+  teardown: Teardown<ConvergenceRequest>,
+  done: Made[],
+): Promise<void> {
   const lost = new Set(session.cluster.nodes.flatMap(({ id }) => (session.slowPlaces.isSlow(id) ? [id] : [])));
   for (const change of changes) {
-    const made = await make(session, change.make);
+    // If a save were aborted, the node could still store it after the teardown.
+    session.uninterruptible.add(change.make.key);
+    const made = await teardown.write(change.make, () => make(session, change.make));
     const watched = tookEffect(made) ? await watchAll(session, change, lost) : [];
     done.push({ name: change.name, made, watched });
     for (const { node, shown } of watched) if (shown === undefined && node !== undefined) lost.add(node);
@@ -134,35 +121,29 @@ async function look(session: Session, step: Step): Promise<Tried> {
   return { outcome: interrupted(session) ?? (await safeOutcome(() => readWithin(session, step))), fromMs, sent: { attempt: 1 } };
 }
 
-/** Also where the run was interrupted: what was put there is taken away. @returns what could not be */
-async function tearDown(session: Session, { key, teardown, afterwards }: ConvergenceRequest): Promise<readonly string[]> {
-  const problems: string[] = [];
-  for (const step of teardown) {
-    const outcome = step.kind === 'sql' ? await safeOutcome(() => runStatement(session, step)) : await sendAnyway(session, step);
-    if (succeeded(outcome)) continue;
-    const text = `Failed to clean up what ${key} put there (${step.key}): ${wordsFor(outcome)}.`;
-    problems.push(text);
-    session.problem(`${text} Please look for it by its name; the next run removes it too.`);
-  }
-  // What is taken away already: a node that responds to nothing need not hear of it.
+/** Detects a removal that succeeded by its response, while the database kept showing the row for the whole declared time. */
+function whyStillStored({ changes, teardown }: ConvergenceRequest, done: readonly Made[]): string | undefined {
+  const removal = changes.find(({ make }) => teardown.some(({ key }) => key === make.key));
+  const database = done.find(({ name }) => name === removal?.name)?.watched.find(({ node }) => node === undefined);
+  if (removal === undefined || database === undefined || database.shown !== undefined || database.lastMs < removal.withinMs)
+    return undefined;
+  return `the database still held it ${removal.withinMs / 1000} s after the node confirmed its removal`;
+}
+
+/** Nodes that do not respond at all are left out: the data is removed already. */
+async function sendAfterwards(session: Session, { afterwards }: ConvergenceRequest): Promise<void> {
   for (const request of afterwards) {
     const silent = knownSilence(session.reach, request, session.cluster);
     if (silent === undefined) await sendAnyway(session, request);
     else session.observe(request, silent, session.now());
   }
-  return problems;
-}
-
-function wordsFor(outcome: Outcome): string {
-  if (outcome.kind === 'unanswered') return outcome.message;
-  if (outcome.kind === 'withheld') return outcome.detail;
-  return outcome.answer.kind === 'http' ? `status ${outcome.answer.status}` : 'it got a response';
 }
 
 /** Past budget and interruption, which must not keep anybody from cleaning up. */
 async function sendAnyway(session: Session, request: HttpRequest): Promise<Outcome> {
   const fromMs = session.now();
   const traceparent = session.trace.next();
-  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, { anyway: true })).outcome);
+  const how = { anyway: true, userAgent: session.userAgents.of(request) };
+  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, how)).outcome);
   return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
 }

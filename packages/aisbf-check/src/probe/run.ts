@@ -11,6 +11,7 @@ import type { ObserverHealth } from '../model/observer-health.js';
 import { packageInfo } from '../model/package-info.js';
 import type { Secret } from '../model/secret.js';
 import type { TestCase } from '../model/test-case.js';
+import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
 import { runBatch } from './batch.js';
@@ -48,6 +49,8 @@ export interface RunOptions {
   /** Looks at the run in its quiet moments, and may end it. */
   readonly interim?: InterimReader | undefined;
   readonly onWaiting?: OnWaiting | undefined;
+  /** Told when test data is written, removed, or left behind. */
+  readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
   /** Asked when all is judged; left out: nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
   /** Start of the run, as its record has it; left out: now. */
@@ -102,6 +105,7 @@ async function drive(
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
   const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
+  session.onTestData = options.onTestData;
   emit(runStarted);
   let stopped: string | undefined;
   let observer: ObserverHealth;

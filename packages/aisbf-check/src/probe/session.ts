@@ -7,6 +7,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { Secret } from '../model/secret.js';
+import { Leftovers, type TestDataEvent } from '../model/test-data.js';
 import type { RunEvent } from '../record/events.js';
 import { Redactor } from '../record/redact.js';
 import { redactOutcome } from '../record/redact-outcome.js';
@@ -95,6 +96,11 @@ export class Session {
   round = 0;
   /** Ends what is under way. */
   readonly signal: AbortSignal;
+  /** Keys of requests that an interruption does not abort once they are sent. */
+  readonly uninterruptible = new Set<string>();
+  onTestData: ((event: TestDataEvent) => void) | undefined;
+  readonly #leftovers = new Leftovers();
+  readonly #unfinished = new Set<Promise<unknown>>();
   readonly #early = new AbortController();
   readonly #problems = new Set<string>();
   readonly #started = performance.now();
@@ -131,7 +137,7 @@ export class Session {
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
     this.mysql = new MysqlProbe(cluster, tokens);
-    this.redis = new RedisProbe(cluster, signal);
+    this.redis = new RedisProbe(cluster, signal, (event) => this.trackTestData(event));
   }
 
   async #sendControl(control: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
@@ -204,10 +210,27 @@ export class Session {
   }
 
   get problems(): readonly string[] {
-    return [...this.#problems];
+    return [...this.#problems, ...this.#leftovers.messages];
+  }
+
+  /** Notes that test data is being written, was removed, or could not be removed. */
+  trackTestData(event: TestDataEvent): void {
+    const redacted = event.state === 'left' ? { ...event, why: this.redactor.text(event.why) } : event;
+    this.#leftovers.track(redacted);
+    this.onTestData?.(redacted);
+  }
+
+  /** Keeps the connections open until `work` has ended with its teardown, also if the run fails meanwhile. */
+  finishBeforeClose(work: Promise<void>): Promise<void> {
+    this.#unfinished.add(work);
+    return work.finally(() => this.#unfinished.delete(work));
   }
 
   async close(): Promise<void> {
+    if (this.#unfinished.size > 0) {
+      this.endEarly('the run failed');
+      await Promise.allSettled(this.#unfinished);
+    }
     for (const observation of this.listings.takeDeferred()) this.emit({ type: 'observed', observation });
     this.mysql.close();
     await Promise.all([this.http.close(), this.redis.close()]);

@@ -79,5 +79,10 @@ export function renderFooter(view: RunView, document: Document): string {
 /** What went wrong within the tool itself, never hidden behind a result. */
 export function renderProblems(view: RunView, style: Style, width: number): string {
   const problems = view.record.ended?.problems ?? [];
-  return problems.map((problem) => `  ${style.yellow('!')} ${wrap(problem, width, 4)}`).join('\n');
+  // The lines after the first are statements to paste, which a line break would change.
+  const lines = problems.flatMap((problem) => {
+    const [sentence = '', ...statements] = problem.split('\n');
+    return [`  ${style.yellow('!')} ${wrap(sentence, width, 4)}`, ...statements.map((statement) => `    ${statement}`)];
+  });
+  return lines.join('\n');
 }

@@ -13,6 +13,7 @@ import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import type { TestCase } from '../model/test-case.js';
+import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Selection } from '../probe/plan.js';
 import type { ShardOf } from '../probe/shard.js';
@@ -84,6 +85,8 @@ export interface RunChecksOptions {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Told once of each component that leaves a read without a response for some seconds. That is no finding yet. */
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
+  /** Told before test data is written to the cluster, and when it is removed or left behind; always with the statement that removes it. */
+  readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
   /** Ends the run at the first certain finding that fails it. A shard names no cause, so it runs to its end. */
   readonly first?: boolean | undefined;
   /** When it is, for the record and for the expiry dates of waivers. Default: now. */
@@ -192,6 +195,7 @@ async function recordRun(
     ...(selection === undefined ? {} : { selection }),
     onJudged: options.onJudged,
     onWaiting: options.onWaiting,
+    onTestData: options.onTestData,
     interim: early,
     ...(repeats(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),

@@ -66,7 +66,7 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
     );
   using interrupt = onInterrupt(io.stderr);
   // Awaited here: signals are listened to until it ends.
-  return await runFleet(fleet.members, options, interrupt.signal, io);
+  return await runFleet(fleet.members, options, interrupt, io);
 }
 
 /** Runs every cluster of a fleet file, or judges their last records, and prints one table. Ends with the exit code of the worst. */

@@ -66,10 +66,12 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       ...selected,
       record,
       signal,
+      onTestData: interrupt.onTestData,
       first: options.first,
       onFinding: (finding) => log.found(finding),
       now: io.now(),
     });
+    interrupt.reportLeftovers();
     spent = sumOf(spent, result.view.record.ended?.spent ?? NOTHING);
     runs += 1;
     // What Ctrl-C cut short says nothing about what changed.

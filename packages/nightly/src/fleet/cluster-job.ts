@@ -1,4 +1,5 @@
 import type { Allowance } from 'aisbf-check';
+import type { TestDataEvent } from 'aisbf-check/commands';
 import type { ClusterRun } from './cluster-outcome.js';
 
 /** What the process of one cluster is told. */
@@ -22,6 +23,9 @@ export interface ClusterJob {
 
 /** What it says in the end. */
 export type ClusterAnswer = { readonly run: ClusterRun } | { readonly failure: string };
+
+/** The process also reports its test data as it goes, so that the main process can print what stays behind. */
+export type ClusterMessage = ClusterAnswer | { readonly testData: TestDataEvent };
 
 /** Ends a run early: what was put in is taken out again, and what was seen is judged. */
 export const END = 'end';

@@ -2,12 +2,15 @@ import { runChecks, subjectOf } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
 import { plannedTimeout, select } from 'aisbf-check/runs';
 import { summaryOf } from '../history/run-summary.js';
-import { type ClusterAnswer, type ClusterJob, END } from './cluster-job.js';
+import { type ClusterAnswer, type ClusterJob, type ClusterMessage, END } from './cluster-job.js';
 
 /** The process of one cluster of a fleet: what goes wrong in it stays there, and it never waits for the judging of others while it measures. */
 
 const ending = new AbortController();
 const end = (): void => ending.abort('interrupted');
+
+/** The callback also receives the error of a closed channel, which would otherwise crash the process before it has cleaned up. */
+const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
 
 async function answerTo(job: ClusterJob): Promise<ClusterAnswer> {
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
@@ -15,6 +18,7 @@ async function answerTo(job: ClusterJob): Promise<ClusterAnswer> {
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
     ...{ cluster, ...selected, record: job.record, failOn: job.failOn, now: new Date(job.now), signal: ending.signal },
+    onTestData: (testData) => send({ testData }),
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;
@@ -22,12 +26,12 @@ async function answerTo(job: ClusterJob): Promise<ClusterAnswer> {
   return { run: { document, summary: summaryOf(assessment, checks), ...(release === undefined ? {} : { release }) } };
 }
 
-// Ctrl-C reaches every process of a terminal: the first one says when to end. One that is gone cannot.
-process.on('SIGINT', () => undefined);
+// A signal can reach the whole process group. Only the main process forces an exit, and this one cleans up even then.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end);
 process.on('disconnect', end);
 process.on('message', (message: ClusterJob | typeof END) => {
   if (message === END) return end();
   answerTo(message)
     .catch((error: unknown): ClusterAnswer => ({ failure: messageOf(error) }))
-    .then((answer) => process.send?.(answer, () => process.disconnect()));
+    .then((answer) => send(answer, () => process.connected && process.disconnect()));
 });

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { messageOf } from 'aisbf-check/commands';
-import { type ClusterAnswer, type ClusterJob, END } from './cluster-job.js';
+import { type Interrupt, messageOf } from 'aisbf-check/commands';
+import { type ClusterAnswer, type ClusterJob, type ClusterMessage, END } from './cluster-job.js';
 
 /** Why a cluster has no result after Ctrl-C. */
 export const INTERRUPTED = 'interrupted before it began';
@@ -15,7 +15,7 @@ const packageFolder = (): string => dirname(createRequire(import.meta.url).resol
 export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
-  signal: AbortSignal,
+  { signal, onTestData }: Interrupt,
 ): Promise<ClusterAnswer> {
   const child = fork(join(packageFolder(), 'dist', 'fleet', 'cluster-process.js'), {
     env: { ...env },
@@ -27,8 +27,9 @@ export async function runCluster(
   const end = (): void => tell(END);
   signal.addEventListener('abort', end);
   let answer: ClusterAnswer | undefined;
-  child.on('message', (message: ClusterAnswer) => {
-    answer = message;
+  child.on('message', (message: ClusterMessage) => {
+    if ('testData' in message) onTestData(message.testData);
+    else answer = message;
   });
   try {
     const said = child.stderr === null ? '' : text(child.stderr);

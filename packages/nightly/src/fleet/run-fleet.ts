@@ -1,4 +1,4 @@
-import { type Io, recordPath, shortPath } from 'aisbf-check/commands';
+import { type Interrupt, type Io, recordPath, shortPath } from 'aisbf-check/commands';
 import { limitAsync } from 'es-toolkit';
 import type { FleetOptions } from '../commands/fleet-options.js';
 import type { ClusterJob } from './cluster-job.js';
@@ -29,12 +29,12 @@ function jobOf(
   };
 }
 
-async function outcomeOf(member: Member, options: RunOptions, signal: AbortSignal, io: Io): Promise<ClusterOutcome> {
+async function outcomeOf(member: Member, options: RunOptions, interrupt: Interrupt, io: Io): Promise<ClusterOutcome> {
   const { name: cluster, labels, file, failure } = member;
   if (failure !== undefined) return { cluster, labels, failure };
   if (file === undefined) return { cluster, labels, failure: 'the fleet file names no cluster file for it' };
-  if (signal.aborted) return { cluster, labels, failure: INTERRUPTED };
-  const answer = await runCluster(jobOf(file, member, options, io), io.env, signal);
+  if (interrupt.signal.aborted) return { cluster, labels, failure: INTERRUPTED };
+  const answer = await runCluster(jobOf(file, member, options, io), io.env, interrupt);
   if ('failure' in answer) return { cluster, labels, failure: answer.failure };
   const { run } = answer;
   return { cluster, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };
@@ -44,13 +44,13 @@ async function outcomeOf(member: Member, options: RunOptions, signal: AbortSigna
 export async function runFleet(
   members: readonly Member[],
   options: RunOptions,
-  signal: AbortSignal,
+  interrupt: Interrupt,
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
   let done = 0;
   const run = limitAsync(async (member: Member) => {
     const began = Date.now();
-    const outcome = await outcomeOf(member, options, signal, io);
+    const outcome = await outcomeOf(member, options, interrupt, io);
     done += 1;
     const result = RESULT_WORDS[outcome.run?.document.verdict ?? 'not-run'];
     io.stderr.write(

@@ -73,7 +73,19 @@ export function saveSeries(ctx: CheckContext, person: Person, anchor: string, le
     // Whoever asks next finds what the database holds, not what it held meanwhile.
     afterwards: probedNodes(ctx.cluster).map((node) => reloadRequest(ctx, node.id, account, `${id} afterwards`)),
   });
-  return { anchor, save, stored: isThere(person, id, 'saved'), kept: isThere(person, id, 'removed'), question: request };
+  const manualTeardown = sqlRequest({
+    title: 'rotation removed by hand',
+    effect: 'mutates',
+    sql: `DELETE FROM user_rotations WHERE rotation_id = ? AND ${OWN} LIMIT 1`,
+    params: [id, identity.username ?? ''],
+  });
+  return {
+    anchor,
+    save,
+    stored: isThere(person, id, 'saved'),
+    kept: isThere(person, id, 'removed'),
+    question: { ...request, manualTeardown },
+  };
 }
 
 /** Requests that one such series can take: each node is made to look and asked for each change, then made to look once more. */

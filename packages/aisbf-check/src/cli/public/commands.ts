@@ -5,6 +5,7 @@
 
 export { changeLines, periodOf } from '../../model/change-lines.js';
 export { runnable } from '../../model/runnable.js';
+export type { TestDataEvent } from '../../model/test-data.js';
 export { messageOf } from '../../record/record-error.js';
 export { markdownCode, markdownText } from '../../report/markdown-text.js';
 export { type Style, styleOf, takesColor } from '../../report/style.js';
@@ -13,7 +14,7 @@ export { plural } from '../../report/words.js';
 export type { CommandKit, CommandPackage } from '../command-kit.js';
 export type { Complaint } from '../complaint.js';
 export { UsageError } from '../exit-codes.js';
-export { onInterrupt } from '../interrupt.js';
+export { type Interrupt, onInterrupt } from '../interrupt.js';
 export type { Io } from '../io.js';
 export { NotInstalled } from '../not-installed.js';
 export { proxyOption } from '../proxy-option.js';

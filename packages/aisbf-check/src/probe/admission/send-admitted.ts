@@ -30,7 +30,8 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   session.inFlight.begin(request);
   let tried: Tried;
   try {
-    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent });
+    const anyway = !session.signal.aborted && session.uninterruptible.has(request.key);
+    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, anyway });
   } catch (error) {
     tried = { outcome: outcomeOfThrown(error) };
   }

@@ -4,10 +4,11 @@ import type { Cluster, Tls } from '../../cluster-file/cluster.js';
 import type { Outcome, RedisResponse } from '../../model/observation.js';
 import type { RedisRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
+import type { TestDataEvent, TestDataState } from '../../model/test-data.js';
 import { withheld } from '../gate.js';
 import { NeedMissing } from '../tokens.js';
 import { countByPrefix } from './count-prefixes.js';
-import { RedisWatch } from './redis-watch.js';
+import { CANARY_SECONDS, RedisWatch } from './redis-watch.js';
 import { classifyStoreError, hungUp, storeUnanswered, TLS_ONLY, TlsMismatch } from './store-outcome.js';
 import { StoreReach } from './store-reach.js';
 import { addressOf, redisTls } from './store-tls.js';
@@ -34,6 +35,7 @@ export class RedisProbe {
   constructor(
     readonly cluster: Cluster,
     readonly signal: AbortSignal = new AbortController().signal,
+    readonly onTestData: (event: TestDataEvent) => void = () => undefined,
   ) {}
 
   /** @throws {NeedMissing} where no Redis is declared */
@@ -53,7 +55,8 @@ export class RedisProbe {
   }
 
   async close(): Promise<void> {
-    await this.#watch?.close();
+    const failure = await this.#watch?.close();
+    this.#reportCanaries(failure === undefined ? { state: 'removed' } : { state: 'left', why: failure });
     const client = await this.#client?.catch(() => undefined);
     client?.disconnect();
   }
@@ -73,7 +76,15 @@ export class RedisProbe {
       }
     }
     this.#watch.keepCanaries(canariesUnder);
+    this.#reportCanaries({ state: 'written' });
     return {};
+  }
+
+  #reportCanaries(state: TestDataState): void {
+    const keys = this.#watch?.canaryKeys ?? [];
+    if (keys.length === 0) return;
+    const what = `canary keys in Redis of cluster ${this.cluster.name}, which expire within ${CANARY_SECONDS / 60} minutes`;
+    this.onTestData({ what, removal: `DEL ${keys.map((key) => JSON.stringify(key)).join(' ')}`, ...state });
   }
 
   /** Servers and proxies close idle connections, sometimes while a command is being sent. It only reads, so it is sent again on a new connection. */

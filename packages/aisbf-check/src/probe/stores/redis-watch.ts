@@ -22,7 +22,7 @@ const MAX_GONE = 20;
 const MAX_WORDS = 5;
 const CANARIES = 2;
 /** Canary keys expire by themselves where they cannot be deleted. */
-const CANARY_SECONDS = 600;
+export const CANARY_SECONDS = 600;
 /** A canary is written anew long before it expires. */
 const RENEWED_AFTER_MS = (CANARY_SECONDS * 1_000) / 2;
 const GONE = -2;
@@ -87,6 +87,8 @@ export class RedisWatch {
 
   /** Keeps canary keys under these prefixes from now on. They are written at once: before the first chat leaves an entry. */
   keepCanaries(prefixes: readonly string[]): void {
+    // New keys would take the place of those that must still be deleted.
+    if (this.#canaries.length > 0) return;
     const under = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
     this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES }, () => under(prefix)));
     [this.#scratch] = prefixes.map(under);
@@ -114,17 +116,26 @@ export class RedisWatch {
     };
   }
 
-  /** Ends it, and deletes the canary keys. */
-  async close(): Promise<void> {
+  get canaryKeys(): readonly string[] {
+    return [...this.#canaries, this.#scratch].flatMap((canary) => canary?.key ?? []);
+  }
+
+  /** Ends it, and deletes the canary keys. @returns why they could not be deleted */
+  async close(): Promise<string | undefined> {
     this.#stop.abort();
     this.#wake.abort();
     this.#ownPauses.stop();
     await this.#working;
-    const left = [...this.#canaries, this.#scratch].flatMap((canary) => (canary?.writtenMs === undefined ? [] : canary.key));
-    const client = this.#client;
-    if (client !== undefined && left.length > 0)
-      await within(this.timeoutMs, client.del(...left), 'deleting the canary keys').catch(() => undefined);
-    client?.disconnect();
+    try {
+      if ([...this.#canaries, this.#scratch].every((canary) => canary?.writtenMs === undefined)) return undefined;
+      if (this.#client === undefined || this.#client.status === 'end') this.#client = await this.connect();
+      await within(this.timeoutMs, this.#client.del(...this.canaryKeys), 'deleting the canary keys');
+      return undefined;
+    } catch (error) {
+      return wordsOf(error);
+    } finally {
+      this.#client?.disconnect();
+    }
   }
 
   #age(): number {

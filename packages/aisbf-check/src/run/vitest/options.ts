@@ -52,10 +52,10 @@ export function validateChoices(options: SuiteOptions<string>): void {
 
 /** Whether the call joins the suite's run. */
 export function sharesRun(options: SuiteOptions<string>): boolean {
-  const { run, names, checks, nodes, routes, identities, signal, onEvent, onJudged, onRecordLost } = options;
+  const { run, names, checks, nodes, routes, identities, signal, onEvent, onJudged, onRecordLost, onTestData } = options;
   if (run !== undefined) return run === 'shared';
   // These belong to a run that happens in this process.
-  if ((signal ?? onEvent ?? onJudged ?? onRecordLost) !== undefined) return false;
+  if ((signal ?? onEvent ?? onJudged ?? onRecordLost ?? onTestData) !== undefined) return false;
   if (names !== undefined || checks?.some((check) => typeof check === 'string') === true) return true;
   // A suite written for an earlier version relies on its filters to keep completions away from the rest of the cluster.
   return (checks ?? nodes ?? routes ?? identities) === undefined;

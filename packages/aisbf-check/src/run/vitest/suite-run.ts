@@ -6,6 +6,7 @@ import { type RunChecksResult, runChecks, selectionOf } from '../run-checks.js';
 import type { OnRerun } from './options.js';
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
+import { withCleanupOnInterrupt } from './worker-interrupt.js';
 
 /** Where and by whom `clusterTests` is called. */
 export interface Call {
@@ -44,13 +45,23 @@ async function reusable(stored: StoredRun, caller: string, { onRerun, say }: Cal
   return record;
 }
 
-async function probe({ runOptions }: SuitePlan, stored: StoredRun): Promise<RunChecksResult> {
+async function probe({ subject, runOptions }: SuitePlan, stored: StoredRun): Promise<RunChecksResult> {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const result = await runChecks({ ...runOptions, onEvent });
+  const result = await withCleanupOnInterrupt(subject.cluster, ({ signal, onTestData }) =>
+    runChecks({
+      ...runOptions,
+      onEvent,
+      signal: AbortSignal.any([signal, runOptions.signal].filter((given) => given !== undefined)),
+      onTestData(event) {
+        onTestData?.(event);
+        runOptions.onTestData?.(event);
+      },
+    }),
+  );
   stored.keep(events);
   return result;
 }

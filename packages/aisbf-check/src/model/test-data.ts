@@ -1,0 +1,35 @@
+/** Rows or keys that a run writes to a cluster and must remove again. */
+export interface TestData {
+  /** Such as `a test row in user_rotations of cluster example`. */
+  readonly what: string;
+  /** The SQL statement or Redis command that removes it, ready to paste. */
+  readonly removal: string;
+}
+
+/** `written` is reported before the write is sent, because the process may end while it waits for the response. */
+export type TestDataState = { readonly state: 'written' | 'removed' } | { readonly state: 'left'; readonly why: string };
+
+export type TestDataEvent = TestData & TestDataState;
+
+/** The test data that has not been removed so far. */
+export class Leftovers {
+  readonly #events = new Map<string, TestDataEvent>();
+
+  track(event: TestDataEvent): void {
+    const key = `${event.what}\n${event.removal}`;
+    if (event.state === 'removed') this.#events.delete(key);
+    else this.#events.set(key, event);
+  }
+
+  /** One message for each leftover. Its last line is the statement alone. */
+  get messages(): readonly string[] {
+    return [...this.#events.values()].map((event) => {
+      const why = event.state === 'left' ? event.why : 'the process was ended first';
+      return `Failed to clean up ${event.what}: ${why}. Please run:\n${event.removal}`;
+    });
+  }
+
+  clear(): void {
+    this.#events.clear();
+  }
+}

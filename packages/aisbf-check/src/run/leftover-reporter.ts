@@ -1,0 +1,24 @@
+import { Leftovers, type TestDataEvent } from '../model/test-data.js';
+import { terminalText } from '../report/terminal-text.js';
+
+/** Prints the test data that stays in a cluster: when it is disposed, or when the process exits or crashes before that. */
+export class LeftoverReporter implements Disposable {
+  readonly #leftovers = new Leftovers();
+
+  constructor(readonly write: (text: string) => void) {
+    process.on('exit', this.report);
+  }
+
+  readonly track = (event: TestDataEvent): void => this.#leftovers.track(event);
+
+  /** Prints each leftover once. */
+  readonly report = (): void => {
+    for (const message of this.#leftovers.messages) this.write(`${terminalText(message)}\n`);
+    this.#leftovers.clear();
+  };
+
+  [Symbol.dispose](): void {
+    process.off('exit', this.report);
+    this.report();
+  }
+}

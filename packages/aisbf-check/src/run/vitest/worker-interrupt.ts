@@ -1,0 +1,51 @@
+import { writeFileSync } from 'node:fs';
+import { isMainThread } from 'node:worker_threads';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { LeftoverReporter } from '../leftover-reporter.js';
+import type { RunChecksOptions } from '../run-checks.js';
+import { listenForSignals } from '../signals.js';
+
+/** Vitest sends SIGKILL to a worker that is still there 500 ms after its SIGTERM. */
+const REPORT_AFTER_SIGTERM_MS = 400;
+
+const THREAD_WARNING =
+  "Warning: a worker thread receives no signal, so Ctrl-C can leave test rows in the cluster. Please set Vitest's pool to 'forks'.\n";
+
+/** The worker's stderr is a pipe to Vitest, which exits at once on a signal. The terminal may still be there. */
+function writeAfterInterrupt(text: string): void {
+  try {
+    writeFileSync('/dev/tty', text, { flag: 'r+' });
+  } catch {
+    process.stderr.write(text);
+  }
+}
+
+/**
+ * Runs `work`, and lets it remove its test data if the worker gets a signal or loses Vitest. The worker then ends, as it would have
+ * without this function.
+ */
+export async function withCleanupOnInterrupt<T>(
+  { allow }: Cluster,
+  work: (options: Pick<RunChecksOptions, 'signal' | 'onTestData'>) => Promise<T>,
+): Promise<T> {
+  if (!allow.includes('mutates')) return work({});
+  if (!isMainThread) process.stderr.write(THREAD_WARNING);
+  const controller = new AbortController();
+  const leftovers = new LeftoverReporter((text) => (controller.signal.aborted ? writeAfterInterrupt(text) : process.stderr.write(text)));
+  const endWorker = (): void => {
+    leftovers.report();
+    // Vitest replaces process.exit in its workers with a function that throws.
+    process.kill(process.pid, 'SIGKILL');
+  };
+  const onDisconnect = (): void => controller.abort('Vitest has exited');
+  const onSigterm = (): void => void setTimeout(() => process.connected && leftovers.report(), REPORT_AFTER_SIGTERM_MS);
+  using _signals = listenForSignals({ onFirst: (signal) => controller.abort(signal), onForce: endWorker });
+  process.on('disconnect', onDisconnect).on('SIGTERM', onSigterm);
+  try {
+    return await work({ signal: controller.signal, onTestData: leftovers.track });
+  } finally {
+    process.off('disconnect', onDisconnect).off('SIGTERM', onSigterm);
+    leftovers[Symbol.dispose]();
+    if (controller.signal.aborted) endWorker();
+  }
+}
