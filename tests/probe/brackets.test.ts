@@ -7,6 +7,8 @@ import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluste
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
+import { runBatch } from '../../packages/aisbf-check/src/probe/batch.js';
+import { Session } from '../../packages/aisbf-check/src/probe/session.js';
 import {
   checkSending,
   clusterOf,
@@ -72,6 +74,19 @@ test('rows are taken away also when the run is interrupted', async () => {
   await eventsOf(clusterAt(server.url), [checkSending('one', [bracketOf([get(node('n1'), '/health')])])], { signal: stop.signal });
   expect(server.requests).toHaveLength(1);
   expect(await rowsLeft()).toBe(0);
+});
+
+test('a session that is closed early, as after a crash of the run, removes its rows first', async () => {
+  await using server = await httpServer(() => undefined);
+  const cluster = clusterAt(server.url);
+  const run = { seed: 'seed', at: new Date().toISOString(), cluster };
+  const session = new Session(cluster, new AbortController().signal, () => undefined, 'test', [], false, run);
+  const batch = runBatch(session, [bracketOf([get(node('n1'), '/health')])]);
+  await expect.poll(() => server.requests).toHaveLength(1);
+  session.observer.close();
+  await session.close();
+  expect(await rowsLeft()).toBe(0);
+  await batch;
 });
 
 test('a setup that fails ends the bracket with the reason, and nothing is sent', async () => {
