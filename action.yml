@@ -22,7 +22,7 @@ inputs:
     description: Variables of the cluster file, one NAME=VALUE a line, without quotes. The log shows no value. The env of this step works too.
     default: ""
   packages:
-    description: "What npm installs: names with versions, or tarballs. Default: nothing if node_modules has aisbf-check, else the release of this action."
+    description: "What npm installs: tarballs, or names in a registry of your own. Default: the aisbf-check in node_modules, else a build of this action's checkout."
     default: ""
   artifact:
     description: Name of the artifact with the reports and the run record. Give each cluster its own. An empty one uploads nothing.
@@ -54,24 +54,48 @@ runs:
           echo "::error::Failed to start aisbf-check: this runner has no Node.js. Please run actions/setup-node before it."
           exit 1
         fi
-        # Not the name of a command: it starts the program that is there.
-        if ! [[ $INPUT_COMMAND =~ ^[a-z]+$ ]]; then exit 0; fi
-        folder=$PWD
-        if [ -n "$INPUT_PACKAGES" ] || [ ! -e node_modules/.bin/aisbf-check ]; then
-          folder=$RUNNER_TEMP/aisbf-check
-          if [ -z "$INPUT_PACKAGES" ]; then
-            INPUT_PACKAGES=$(node -p '
-              const { version, devDependencies } = require(`${process.env.GITHUB_ACTION_PATH}/packages/aisbf-check/package.json`);
-              const beside = process.env.INPUT_COMMAND === "nightly" ? `aisbf-check-nightly@${version}` : `vitest@${devDependencies.vitest}`;
-              `aisbf-check@${version} ${beside}`')
-          fi
-          mkdir -p "$folder"
-          # It may name a registry of the project's own.
-          if [ -e .npmrc ]; then cp .npmrc "$folder"; fi
-          # shellcheck disable=SC2086 # several words, and patterns such as ./tools/*.tgz
-          npm install --prefix "$folder" --ignore-scripts --no-audit --no-fund --loglevel error $INPUT_PACKAGES
+        # The project's .npmrc may name a registry of its own. npm runs in other folders here, so it gets the file as part of the user's.
+        if [ -e .npmrc ]; then
+          { cat "$(npm config get userconfig)" 2> /dev/null || true; echo; cat .npmrc; } > "$RUNNER_TEMP/aisbf-check.npmrc"
+          export npm_config_userconfig=$RUNNER_TEMP/aisbf-check.npmrc
+          unset NPM_CONFIG_USERCONFIG
         fi
-        echo "program=$folder/node_modules/.bin/aisbf-check" >> "$GITHUB_OUTPUT"
+        # The names of our packages are not ours on the public registry: whoever registers one would run with the cluster's tokens.
+        refuse_public_registry() {
+          for word in "$@"; do
+            if [[ $word =~ ^(aisbf-check(-lab|-nightly)?|fake-aisbf)(@[^:/]*)?$ && $(npm config get registry) =~ //registry\.(npmjs\.(org|com)|yarnpkg\.com) ]]; then
+              echo "::error::Failed to install $word: it is not published on the public npm registry. Please leave out the inputs packages and command, or name tarballs."
+              exit 1
+            fi
+          done
+        }
+        installed=$PWD/node_modules/.bin/aisbf-check
+        quiet=(--ignore-scripts --no-audit --no-fund --loglevel error)
+
+        if ! [[ $INPUT_COMMAND =~ ^[a-z]+$ ]]; then
+          # The input is a command line, which starts its own program. Plain npx would download a missing one.
+          # shellcheck disable=SC2086 # several words
+          if [[ $INPUT_COMMAND == "npx "* && $INPUT_COMMAND != *" --no-install "* && ! -e $installed ]]; then refuse_public_registry $INPUT_COMMAND; fi
+          exit 0
+        elif [ -n "$INPUT_PACKAGES" ]; then
+          # shellcheck disable=SC2086 # several words
+          refuse_public_registry $INPUT_PACKAGES
+          mkdir -p "$RUNNER_TEMP/aisbf-check"
+          # shellcheck disable=SC2086 # several words, and patterns such as ./tools/*.tgz
+          npm install --prefix "$RUNNER_TEMP/aisbf-check" "${quiet[@]}" $INPUT_PACKAGES
+          program=$RUNNER_TEMP/aisbf-check/node_modules/.bin/aisbf-check
+        elif [ -e "$installed" ]; then
+          program=$installed
+        else
+          # The lock file pins every dependency, and links our own packages from this checkout. The last step of a build writes the stamp.
+          cd "$GITHUB_ACTION_PATH"
+          if [ ! -e node_modules/.aisbf-check-build ]; then
+            npm ci --include dev "${quiet[@]}"
+            npm run --silent build
+          fi
+          program=$PWD/packages/aisbf-check/bin/aisbf-check.js
+        fi
+        echo "program=$program" >> "$GITHUB_OUTPUT"
     - if: inputs.command == 'nightly'
       uses: actions/cache/restore@v5
       with:

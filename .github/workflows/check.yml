@@ -8,7 +8,7 @@ on:
       allow: { type: string, default: "", description: "permissions: spends, mutates, harm" }
       fail-on: { type: string, default: error, description: "lowest severity that fails the job: error or warning" }
       options: { type: string, default: "", description: more options of the command }
-      packages: { type: string, default: "", description: what npm installs instead of the release of this workflow }
+      packages: { type: string, default: "", description: what npm installs instead of building this workflow's checkout }
       artifact: { type: string, default: aisbf-check, description: name of the artifact with the reports }
       runs-on: { type: string, default: ubuntu-latest, description: "label of a runner that reaches the nodes, or several as JSON" }
     secrets:

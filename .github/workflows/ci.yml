@@ -49,7 +49,15 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      - run: npm ci
+      # Nothing is installed yet, so the action builds its checkout. It then ends with 78: there is no cluster file.
+      - uses: ./
+        id: build
+        continue-on-error: true
+        with:
+          artifact: ""
+      - run: test "$EXIT_CODE" = 78
+        env:
+          EXIT_CODE: ${{ steps.build.outputs.exit-code }}
       - run: |
           npx --no-install fake-aisbf &
           until curl --silent --output /dev/null http://127.0.0.1:17765/; do sleep 0.2; done

@@ -13,13 +13,11 @@ import { observedBriefly } from '../support/observed-briefly.js';
 import { npmEnv, packInto } from '../support/tarballs.js';
 import { withFault } from '../support/with-fault.js';
 import { type Job, runAction } from './composite-action.js';
-import { type Registry, startRegistry } from './registry.js';
 
 const JOB_TOKEN = 'job-token-71c0';
 let folder: string;
 let job: Job;
 let lab: Lab;
-let registry: Registry;
 let receivers: Receivers;
 let tarballs: Awaited<ReturnType<typeof packInto>>;
 
@@ -34,7 +32,6 @@ const read = (name: string): Promise<string> => readFile(inWorkspace(name), 'utf
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check-action-'));
   tarballs = await packInto(folder);
-  registry = await startRegistry(Object.values(tarballs));
   receivers = await startReceivers();
   lab = await startLab({ nodes: 2, engine: 'native' });
   job = {
@@ -44,17 +41,15 @@ beforeAll(async () => {
     token: JOB_TOKEN,
     env: { ...npmEnv(), GITHUB_TOKEN: undefined },
   };
-  // Somebody else's repository: a cluster file, the registry that their packages come from, and nothing else.
+  // Somebody else's repository: a cluster file and nothing else. The action's checkout is this one, which is built.
   await execa('git', ['init', '--quiet', job.workspace]);
   const notify = `notify:\n  github: { repository: ops/cluster, token: "\${GITHUB_TOKEN}", api: "${receivers.url}" }\n`;
   await writeFile(inWorkspace('aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}\n${notify}`);
-  await writeFile(inWorkspace('.npmrc'), `registry=${registry.url}\n`);
 });
 
 afterAll(async () => {
   await lab?.stop();
   await receivers?.[Symbol.asyncDispose]();
-  await registry?.[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });
 
@@ -65,6 +60,7 @@ describe('the action in an empty repository', () => {
     expect(outputs).toEqual({ 'exit-code': '0', verdict: 'pass', cause: '', record: expect.stringMatching(/^reports\/.*\.ndjson$/) });
     expect(summary).toMatch(/^## aisbf-check \S+: passed/);
     expect(log).not.toContain('::error');
+    expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
     const shown = log.split('\n').filter((line) => !line.startsWith('::add-mask::'));
     const secrets = Object.values(lab.env).filter((value) => !value.startsWith('http'));
     expect(secrets.length).toBeGreaterThan(2);
@@ -115,8 +111,10 @@ describe('the action in an empty repository', () => {
     await rename(join(job.temporary, 'aisbf-check', 'node_modules'), inWorkspace('node_modules'));
     await rm(join(job.temporary, 'aisbf-check'), { recursive: true });
     const inputs = { options: '--check node-health', variables: variables() };
-    expect(await runAction(job, inputs)).toMatchObject({ exitCode: 0, outputs: { verdict: 'pass' } });
-    expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
+    // A checkout with nothing but the action's file cannot be built.
+    const action = join(folder, 'bare-action');
+    await cp(join(job.action, 'action.yml'), join(action, 'action.yml'));
+    expect(await runAction({ ...job, action }, inputs)).toMatchObject({ exitCode: 0, outputs: { verdict: 'pass' } });
   });
 
   test('takes a command that starts aisbf-check, as its input meant at first', async () => {
