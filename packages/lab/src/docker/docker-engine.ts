@@ -17,6 +17,7 @@ import { markFolder, removeOwn, sweepDocker } from './leftovers.js';
 import { startMysqlContainer } from './mysql-container.js';
 import { makeNetwork } from './networks.js';
 import { startRedisContainer } from './redis-container.js';
+import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
 import { surroundDockerNode } from './surround-node.js';
 
 /** The engine publishes ports through the network whose name comes first: of a node that is its own, so that it can lose this one alone. */
@@ -104,13 +105,16 @@ async function build(plan: LabPlan, docker: Docker, images: LabImages, warden: W
   });
 }
 
+const REMOTE = 'it runs on another machine, where its networks are out of reach. Please use --engine native, or unset DOCKER_HOST';
+
 /** What speaks against this engine, though it answers. */
 async function unfit(docker: Docker): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'its networks are out of reach on this system. Please use --engine native';
   const { OperatingSystem, SecurityOptions, OSType } = await docker.info();
   if (OSType !== 'linux') return `it runs ${OSType} containers. Please switch it to linux`;
   const hidden = OperatingSystem === 'Docker Desktop' || (SecurityOptions ?? []).some((one: string) => one.includes('rootless'));
-  return hidden ? 'its networks are out of reach of this machine (Docker Desktop or rootless). Please use --engine native' : undefined;
+  if (hidden) return 'its networks are out of reach of this machine (Docker Desktop or rootless). Please use --engine native';
+  return (await hasRemoteBridge(docker)) ? REMOTE : undefined;
 }
 
 async function connected(): Promise<Docker | string> {
@@ -126,6 +130,7 @@ async function connected(): Promise<Docker | string> {
 export const dockerEngine: Engine = {
   name: 'docker',
   async available(choices: ContainerChoices = {}) {
+    if (await isRemoteHost(process.env['DOCKER_HOST'])) return REMOTE;
     const docker = await connected();
     if (typeof docker === 'string') return docker;
     const why = await unfit(docker);

@@ -7,6 +7,7 @@ import { type BalancerUpstream, startBalancer } from '../net/balancer.js';
 import { startWire } from '../net/wire.js';
 import { startWarden, type Warden } from '../process/warden.js';
 import { findBinary } from '../stores/find-binary.js';
+import { installAdvice } from '../stores/install-advice.js';
 import { startMariadb } from '../stores/mariadb.js';
 import { startRedis } from '../stores/redis.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
@@ -73,8 +74,7 @@ export const nativeEngine: Engine = {
   async available() {
     const missing = NEEDED.filter((name) => findBinary(name) === undefined);
     if (missing.length === 0) return true;
-    const command = process.platform === 'darwin' ? 'brew install mariadb redis' : 'apt-get install mariadb-server redis-server';
-    return `${missing.join(', ')} not found. Please run: ${command}`;
+    return `${missing.join(', ')} not found. Please ${installAdvice({ apt: 'mariadb-server redis-server', brew: 'mariadb redis' })}`;
   },
   async start(plan) {
     const warden = await startWarden();

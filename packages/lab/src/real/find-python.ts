@@ -1,6 +1,7 @@
 import process from 'node:process';
 import { execa } from 'execa';
 import { findBinary } from '../stores/find-binary.js';
+import { installAdvice } from '../stores/install-advice.js';
 
 const NAMES = ['python3', 'python3.14', 'python3.13', 'python3.12', 'python3.11'] as const;
 const OLDEST = 'sys.version_info >= (3, 11)';
@@ -32,7 +33,9 @@ export async function findPython(log: (line: string) => void): Promise<string> {
   const wanted = `apt-get ${APT.filter((word) => word !== '-qq').join(' ')}`;
   const apt = findBinary('apt-get');
   if (process.getuid?.() !== 0 || apt === undefined) {
-    throw new Error(`Failed to find Python 3.11 or newer with venv. Please run: ${apt === undefined ? wanted : `sudo ${wanted}`}`);
+    throw new Error(
+      `Failed to find Python 3.11 or newer with venv. Please ${installAdvice({ apt: 'python3 python3-venv', brew: 'python' })}`,
+    );
   }
   log(wanted);
   const env = { DEBIAN_FRONTEND: 'noninteractive' };

@@ -1,0 +1,18 @@
+import { canBind } from 'fake-aisbf/net';
+import type { Docker } from './connect.js';
+
+/** Whether a value of DOCKER_HOST names another machine. Nothing is sent to it: a host that is down would make the lab wait. */
+export async function isRemoteHost(dockerHost: string | undefined): Promise<boolean> {
+  if (dockerHost === undefined || !URL.canParse(dockerHost)) return false;
+  const { protocol, hostname } = new URL(dockerHost);
+  if (protocol === 'ssh:') return true;
+  const isNetworkAddress = ['tcp:', 'http:', 'https:'].includes(protocol) && hostname !== '';
+  return isNetworkAddress && !(await canBind(hostname.replace(/^\[|\]$/g, '')));
+}
+
+/** Whether the engine's default network is on another machine, as when a local port or socket is forwarded to a remote engine. */
+export async function hasRemoteBridge(docker: Docker): Promise<boolean> {
+  const networks = await docker.listNetworks();
+  const gateway = networks.find(({ Name }) => Name === 'bridge')?.IPAM?.Config?.[0]?.Gateway;
+  return gateway !== undefined && !(await canBind(gateway));
+}
