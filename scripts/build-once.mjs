@@ -1,9 +1,9 @@
 // Builds what is not built yet. `npm ci`, an install from a git URL (where npm prepares twice), `npm run setup` and `npm run pack` all need a
 // build, and often one after the other.
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { spawnNpm } from './npm.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const PACKAGES = ['fake-aisbf', 'aisbf-check', 'lab', 'nightly'];
@@ -43,7 +43,7 @@ const isBuilt = () =>
 export function buildOnce(say = () => {}) {
   if (isBuilt()) return;
   say();
-  const { status } = spawnSync('npm', ['run', '--silent', 'build'], { cwd: root, stdio: ['ignore', 2, 2] });
+  const { status } = spawnNpm(['run', '--silent', 'build'], { cwd: root, stdio: ['ignore', 2, 2] });
   if (status !== 0) throw new Error('Failed to build: npm run build ended with an error, see above. Please correct the sources.');
 }
 

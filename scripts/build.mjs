@@ -3,8 +3,8 @@
 // `diagnose` needs. What a command loads later, or not at all, stays a package of its own.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, isAbsolute, join, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { keepReachable, markOptional } from './build/declarations.mjs';
 
@@ -80,7 +80,7 @@ function tsc(name, ...options) {
   if (status !== 0) throw new Error(`Failed to build ${name}: tsc ended with an error, see above. Please mend the sources.`);
 }
 
-const isBare = (id) => /^[@a-z]/i.test(id) && !id.startsWith('node:');
+const isBare = (id) => /^[@a-z]/i.test(id) && !id.startsWith('node:') && !isAbsolute(id);
 const packageOf = (id) => id.split('/', id.startsWith('@') ? 2 : 1).join('/');
 const bundled = (name) => join(root, 'scripts', 'build', name);
 
@@ -237,7 +237,7 @@ function writeLicenses(name, modules) {
 // Modules that were removed from src must not stay in dist, and so in the package.
 for (const name of ['fake-aisbf', 'aisbf-check', 'lab', 'nightly']) rmSync(join(folder(name), 'dist'), { recursive: true, force: true });
 tsc('fake-aisbf');
-({ RELEASES: releaseList } = await import(join(folder('fake-aisbf'), 'dist', 'release-list.js')));
+({ RELEASES: releaseList } = await import(pathToFileURL(join(folder('fake-aisbf'), 'dist', 'release-list.js')).href));
 writeLicenses('fake-aisbf', await bundleMade('fake-aisbf', FAKE_ENTRIES));
 tsc('aisbf-check', '--emitDeclarationOnly');
 keepReachable(out, Object.values(ENTRIES));

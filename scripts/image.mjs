@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { spawnNpm } from './npm.mjs';
 import { pack } from './pack.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -18,7 +19,8 @@ const { values } = parseArgs({
 });
 
 function run(program, words, cwd) {
-  const { status, error } = spawnSync(program, words, { cwd, stdio: ['ignore', 2, 2] });
+  const options = { cwd, stdio: ['ignore', 2, 2] };
+  const { status, error } = program === 'npm' ? spawnNpm(words, options) : spawnSync(program, words, options);
   if (status === 0) return;
   const why = error === undefined ? `${program} ended with an error, see above` : `${program} cannot be started (${error.code})`;
   process.stderr.write(`Failed to make the image ${values.tag}: ${why}. Please correct it and run npm run image again.\n`);

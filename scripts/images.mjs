@@ -35,6 +35,8 @@ const isHere = ({ programs, files }) =>
 function install(roles) {
   const missing = [...new Set(roles.filter((role) => !isHere(role)).map(({ debian }) => debian))];
   if (missing.length === 0) return;
+  if (process.platform !== 'linux')
+    throw new ImagesError('Failed to make images: they are made of Debian packages. Please run this on Debian or Ubuntu.');
   const command = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
   if (process.getuid?.() !== 0 || findProgram('apt-get') === undefined) {
     throw new ImagesError(

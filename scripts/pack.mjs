@@ -1,12 +1,12 @@
 // `npm run pack [-- FOLDER]`: builds what changed, writes the tarballs of the packages as they are published, and prints the command that installs
 // them. What stands beside the packages in the repository (pages, releases, Docker files) goes into those that need it.
-import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, posix, resolve } from 'node:path';
+import { join, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce } from './build-once.mjs';
+import { spawnNpm } from './npm.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Beside its own files, by folder in `packages`. */
@@ -22,7 +22,11 @@ const LEFT_OUT = /\/(node_modules|by-hand|reports|allure-results|docker\/aisbf-c
 /** The page of a check stands beside its code, which is not packed as it is. */
 const CHECKS = 'packages/aisbf-check/src/checks';
 
-const pagesIn = (folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
+const withSlashes = (path) => path.replaceAll(sep, '/');
+const pagesIn = (folder) =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map(withSlashes);
 
 /** A link to a file that only the repository has would be dead in the package: it becomes that file's path. */
 function unlinkUnpacked(folder) {
@@ -52,6 +56,29 @@ function placeCheckPages(folder) {
   }
 }
 
+function copyPackage(name, folder) {
+  const own = join(root, 'packages', name);
+  for (const entry of JSON.parse(readFileSync(join(own, 'package.json'), 'utf8')).files) {
+    if (!BESIDE[name].includes(entry)) cpSync(join(own, entry), join(folder, entry), { recursive: true });
+  }
+  cpSync(join(own, 'package.json'), join(folder, 'package.json'));
+  for (const entry of BESIDE[name]) {
+    const from = join(root, entry);
+    cpSync(from, join(folder, entry), { recursive: true, filter: (file) => !LEFT_OUT.test(withSlashes(file.slice(root.length - 1))) });
+  }
+}
+
+/** The lab's tarball carries fake-aisbf. Otherwise npm would look for that name in the registry, where it is not ours. */
+function bundleFakeNode(folder) {
+  const bundled = join(folder, 'node_modules', 'fake-aisbf');
+  copyPackage('fake-aisbf', bundled);
+  const [lab, fake] = [folder, bundled].map((path) => JSON.parse(readFileSync(join(path, 'package.json'), 'utf8')));
+  // npm takes the dependencies of a bundled package for bundled too, so the lab declares them instead.
+  const dependencies = { ...fake.dependencies, ...lab.dependencies };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...lab, dependencies, bundleDependencies: ['fake-aisbf'] }, null, 2));
+  writeFileSync(join(bundled, 'package.json'), JSON.stringify({ ...fake, dependencies: {} }, null, 2));
+}
+
 /**
  * Packs one package into `destination`, which exists. It must be built.
  * @returns the tarball's path and the paths of the files in it
@@ -59,21 +86,14 @@ function placeCheckPages(folder) {
 export function pack(name, destination) {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-packing-'));
   try {
-    const own = join(root, 'packages', name);
-    for (const entry of JSON.parse(readFileSync(join(own, 'package.json'), 'utf8')).files) {
-      if (!BESIDE[name].includes(entry)) cpSync(join(own, entry), join(folder, entry), { recursive: true });
-    }
-    cpSync(join(own, 'package.json'), join(folder, 'package.json'));
-    for (const entry of BESIDE[name]) {
-      const from = join(root, entry);
-      cpSync(from, join(folder, entry), { recursive: true, filter: (file) => !LEFT_OUT.test(file.slice(root.length - 1)) });
-    }
+    copyPackage(name, folder);
+    if (name === 'lab') bundleFakeNode(folder);
     if (name === 'aisbf-check') {
       placeCheckPages(folder);
       unlinkUnpacked(folder);
     }
     const options = ['pack', '--ignore-scripts', '--json', '--pack-destination', destination];
-    const { status, stdout, stderr } = spawnSync('npm', options, { cwd: folder, encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnNpm(options, { cwd: folder, encoding: 'utf8' });
     if (status !== 0) throw new Error(`Failed to pack ${name}: ${stderr.trim()}. Please build it first: npm run build`);
     const [{ filename, files }] = JSON.parse(stdout);
     return { tarball: join(destination, filename), files: files.map(({ path }) => path) };
@@ -83,7 +103,10 @@ export function pack(name, destination) {
 }
 
 /** A path as a shell reads it. */
-const quoted = (path) => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
+function quoted(path) {
+  if (process.platform === 'win32') return `"${path}"`;
+  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+}
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // Tests pack side by side, and run what a build would take away for a while.

@@ -18,7 +18,9 @@ function run(command, args, env = {}, stderr = 2) {
 
 try {
   mkdirSync(join(root, 'docs', 'images'), { recursive: true });
-  run('npx', ['--no-install', 'vitest', 'run', '--project', 'beds', 'tests/fault-catalogue/nights'], { AISBF_CHECK_KEEP_NIGHTS: folder });
+  run(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--project', 'beds', 'tests/fault-catalogue/nights'], {
+    AISBF_CHECK_KEEP_NIGHTS: folder,
+  });
   const options = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run', '--hide-scrollbars'];
   const files = [`--user-data-dir=${join(folder, 'browser')}`, `--screenshot=${picture}`, `file://${page}`];
   // On a machine without a desktop it complains at length.

@@ -50,6 +50,7 @@ const ran = (command, args, env = {}) =>
 function installFromDebian() {
   const missing = new Set(Object.entries(DEBIAN).flatMap(([name, debian]) => (programPath(name) === undefined ? [debian] : [])));
   if (missing.size === 0) return;
+  if (process.platform === 'darwin') throw new SetupError(`Failed to find ${[...missing].join(', ')}. Please install them with brew.`);
   const command = `apt-get install -y --no-install-recommends ${[...missing].join(' ')}`;
   // RUNLEVEL=1 keeps the packages' own services from starting.
   const env = { DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };

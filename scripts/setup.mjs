@@ -6,14 +6,15 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce } from './build-once.mjs';
+import { spawnNpm } from './npm.mjs';
 import { SetupError } from './setup-error.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const wanted = [
-  { binaries: ['mariadbd'], debian: 'mariadb-server' },
-  { binaries: ['redis-server'], debian: 'redis-server' },
+  { binaries: ['mariadbd'], debian: 'mariadb-server', brew: 'mariadb' },
+  { binaries: ['redis-server'], debian: 'redis-server', brew: 'redis' },
   // Tests make weak certificates with it.
-  { binaries: ['openssl'], debian: 'openssl' },
+  { binaries: ['openssl'], debian: 'openssl', brew: 'openssl' },
 ];
 
 function talk(line) {
@@ -52,7 +53,7 @@ function packages() {
     .digest('hex');
   once('packages', lock, () => {
     talk('setup: installing npm packages (npm ci)');
-    if (!run('npm', ['ci', '--no-fund', '--no-audit'])) {
+    if (spawnNpm(['ci', '--no-fund', '--no-audit'], { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
       throw new SetupError(
         'Failed to install npm packages: npm ci ended with an error, see above. Please check that the package registry is reachable.',
       );
@@ -60,9 +61,17 @@ function packages() {
   });
 }
 
-function programs() {
-  const missing = wanted.filter(({ binaries }) => !binaries.every(onPath)).map(({ debian }) => debian);
+/** Installs the programs that the lab needs, or says how. */
+export function programs(platform = process.platform, isInstalled = onPath) {
+  if (platform === 'win32') {
+    throw new SetupError('Failed to set up: the lab does not run on Windows. Please use WSL, or run npm ci for every other command.');
+  }
+  const missing = wanted
+    .filter(({ binaries }) => !binaries.every(isInstalled))
+    .map(({ debian, brew }) => (platform === 'darwin' ? brew : debian));
   if (missing.length === 0) return;
+  if (platform === 'darwin')
+    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing. Please run: brew install ${missing.join(' ')}`);
   const command = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
   const may = process.getuid?.() === 0 && onPath('apt-get');
   if (!may) {
@@ -126,7 +135,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     if (values.deploy) (await import('./setup-deploy.mjs')).setupDeploy();
     if (values.balancers) (await import('./setup-variations.mjs')).setupBalancers();
     if (values.variations) (await import('./setup-variations.mjs')).setupVariations();
-    const ready = spawnSync('npx', ['--no-install', 'aisbf-check', '--version'], { cwd: root, encoding: 'utf8' });
+    const ready = spawnSync(process.execPath, [join(root, 'bin', 'aisbf-check.js'), '--version'], { cwd: root, encoding: 'utf8' });
     if (ready.status !== 0) throw new SetupError(`Failed to start aisbf-check: ${ready.stderr}. Please run npm run setup again.`);
     talk(`setup: aisbf-check ${ready.stdout.trim()} is ready`);
   });

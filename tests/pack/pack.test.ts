@@ -117,8 +117,11 @@ test('gates without Vitest: the same exit code, reports and test cases, and one 
   expect(resultsIn(join(project, 'allure')).get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed' });
 }, 120_000);
 
-test('the rest is installed beside it', async () => {
-  await install(project, tarballs['aisbf-check-lab'], tarballs['fake-aisbf'], ...VITEST);
+test('the rest is installed beside it, and the lab needs no fake-aisbf from a registry', async () => {
+  // This comes first, so that npm never gets to ask a registry for that name.
+  const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
+  expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
+  await install(project, tarballs['aisbf-check-lab'], ...VITEST);
 }, 300_000);
 
 test('answers for its version', async () => {
