@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns';
-import { readFile } from 'node:fs/promises';
 import type { Node } from 'fake-aisbf/conformance';
 import { Agent, buildConnector } from 'undici';
 import { proxyFor } from '../cluster-file/proxy-for.js';
+import { readConfigurationText } from '../cluster-file/read-text.js';
 import { unquoted } from '../cluster-file/typed-signs.js';
 import { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
 import { throughTunnel } from '../probe/http/connectors.js';
@@ -59,7 +59,7 @@ function addressOf(given: string): string {
 
 async function authority(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return await readConfigurationText(path);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new UsageError(`Failed to read --ca ${path}: ${why}. Please name a file of certificates (PEM).`);

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { RunRecord } from '../record/events.js';
 import { mergeRecords } from '../record/merge-records.js';
 import { RecordError } from '../record/record-error.js';
+import { checkHeapToJudge, RecordTooLarge } from '../record/record-limits.js';
 import { runEvents } from '../record/run-events.js';
 import { RecordWriter } from '../record/writer.js';
 import { UsageError } from './exit-codes.js';
@@ -18,8 +19,10 @@ export interface MergeOptions extends JudgeOptions {
 
 function merged(records: readonly RunRecord[]): RunRecord {
   try {
+    checkHeapToJudge(records);
     return mergeRecords(records);
   } catch (error) {
+    if (error instanceof RecordTooLarge) throw new UsageError(`Failed to make the merged record: ${error.message}`, { cause: error });
     // The command line names them.
     if (error instanceof RecordError) throw new UsageError(error.message, { cause: error });
     throw error;

@@ -40,7 +40,7 @@ export const projection = z.string().refine(
   'invalid JMESPath expression',
 );
 
-export const query = z.string().regex(/^\s*(select|with)\b[^;]*;?\s*$/i, 'must be one SELECT statement');
+export const query = z.string().regex(/^\s*(select|with)\b[^;]*(;\s*)?$/i, 'must be one SELECT statement');
 
 export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not a valid header name');
 

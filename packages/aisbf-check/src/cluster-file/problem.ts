@@ -31,6 +31,9 @@ export function placed({ line, column, path, message }: Problem, file: string): 
   return `${file}:${line}:${column}${path === '' ? '' : ` ${path}${message.startsWith('is missing') ? '' : ':'}`} ${message}`;
 }
 
+/** A file of another kind may have a problem on each of thousands of lines. */
+const MAX_LISTED = 100;
+
 /** The count, and a line for each problem. */
 export function describeProblems(
   { file, name, page }: { readonly file: string; readonly name: string; readonly page: string },
@@ -38,7 +41,8 @@ export function describeProblems(
 ): string {
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   const it = problems.length === 1 ? 'it' : 'them';
-  const lines = problems.map((problem) => `  ${placed(problem, file)}`);
+  const lines = problems.slice(0, MAX_LISTED).map((problem) => `  ${placed(problem, file)}`);
+  if (problems.length > MAX_LISTED) lines.push(`  and ${problems.length - MAX_LISTED} more`);
   return [
     `Failed to read the ${name} ${file}: ${count}. Please correct ${it} (aisbf-check explain ${page} describes every key).`,
     ...lines,

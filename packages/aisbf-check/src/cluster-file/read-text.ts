@@ -1,13 +1,50 @@
-import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { decodeText, UNDECODED } from './decode-text.js';
 
-/** The text of a configuration file, as editors and shells save it. @throws whatever `readFile` throws */
-export const readConfigurationText = async (path: string): Promise<string> => decodeText(await readFile(path));
+const MB = 1_000_000;
+/** A cluster file of 1,000 nodes has 0.1 MB, and a system's bundle of certificates 0.2 MB. */
+const MAX_CONFIGURATION_BYTES = 4 * MB;
+const MAX_SECRET_FILE_BYTES = 1 * MB;
 
-/** A token file's text. Tokens are ASCII, so other encodings are read as they are. @throws whatever `readFileSync` throws */
+class FileTooLarge extends Error {
+  override readonly name = 'FileTooLarge';
+  constructor(maxBytes: number) {
+    super(`it is larger than the limit of ${maxBytes / MB} MB`);
+  }
+}
+
+/** The bytes of a configuration file. They are counted while it is read, because a pipe or device has no size. @throws where it is unreadable or too large */
+export async function readConfigurationBytes(path: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of createReadStream(path, { end: MAX_CONFIGURATION_BYTES })) chunks.push(chunk);
+  const bytes = Buffer.concat(chunks);
+  if (bytes.length > MAX_CONFIGURATION_BYTES) throw new FileTooLarge(MAX_CONFIGURATION_BYTES);
+  return bytes;
+}
+
+/** The text of a configuration file, as editors and shells save it. @throws where it is unreadable or too large */
+export const readConfigurationText = async (path: string): Promise<string> => decodeText(await readConfigurationBytes(path));
+
+/** The bytes of a token, password or key file. @throws where it is unreadable or too large */
+export function readSecretBytes(path: string): Buffer {
+  const descriptor = openSync(path, 'r');
+  try {
+    const buffer = Buffer.allocUnsafe(MAX_SECRET_FILE_BYTES + 1);
+    let length = 0;
+    while (length < buffer.length) {
+      const read = readSync(descriptor, buffer, length, buffer.length - length, null);
+      if (read === 0) return buffer.subarray(0, length);
+      length += read;
+    }
+    throw new FileTooLarge(MAX_SECRET_FILE_BYTES);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** A token file's text. Tokens are ASCII, so other encodings are read as they are. @throws where it is unreadable or too large */
 export function readTokenText(path: string): string {
-  const bytes = readFileSync(path);
+  const bytes = readSecretBytes(path);
   const text = decodeText(bytes);
   return text.includes(UNDECODED) ? bytes.toString('latin1') : text;
 }
@@ -20,6 +57,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** Why a file could not be read. */
 export function whyUnreadable(cause: unknown): string {
+  if (cause instanceof FileTooLarge) return cause.message;
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown error';
   return REASONS[code] ?? code;
 }

@@ -4,7 +4,7 @@ import { unquoted, withoutInvisible } from './typed-signs.js';
 export const bareValue = (text: string): string => unquoted(withoutInvisible(text).trim()).trim();
 
 /** Quotes and spaces may be part of a password; a line break at its end is not. */
-export const barePassword = (text: string): string => text.replace(/[\r\n]+$/, '');
+export const barePassword = (text: string): string => text.replace(/(?<![\r\n])[\r\n]+$/, '');
 
 /** A random token may hold `=` too, so the name must look like that of a variable. Base64 has it only at its end. */
 const ASSIGNMENTS = [
@@ -13,11 +13,15 @@ const ASSIGNMENTS = [
   /^(\$env:)?([a-z]\w*)?(token|key|secret|password|url|hook)( *=[^=]|: )/i,
 ];
 
+/** Servers refuse longer headers long before this. */
+const MAX_SECRET_LENGTH = 16_000;
+
 /** What a text is instead of a secret, and what to do. Never quotes it. */
 export function secretProblem(value: string, what: 'token' | 'password'): string | undefined {
   if (value === '') return 'is empty';
+  if (value.length > MAX_SECRET_LENGTH) return `exceeds the limit of ${MAX_SECRET_LENGTH} characters: keep only the ${what}`;
   if (ASSIGNMENTS.some((pattern) => pattern.test(value))) return `looks like NAME=value: keep only the ${what}`;
-  if (/^[{[]\s*($|\{?\s*"[^"]*"\s*[:,\]])/.test(value)) return `looks like JSON: keep only the ${what}`;
+  if (/^[{[]\s*($|(\{\s*)?"[^"]*"\s*[:,\]])/.test(value)) return `looks like JSON: keep only the ${what}`;
   if (what === 'password') return undefined;
   if (/^\$(\{.*\}|\(.*\)|[A-Z]+(_[A-Z0-9]+)+)$/.test(value)) return 'holds a variable that was not expanded: put the token itself there';
   if (/^(# |```)/.test(value)) return 'is a comment or a Markdown fence: keep only the token';

@@ -4,8 +4,13 @@
 
 /** Spaces that are none to YAML (https://yaml.org/spec/1.2.2/#white-space-characters). */
 const OTHER_SPACE = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
-/** At the beginning and end of a line, and beside what YAML reads as its own sign: in the middle of a text they may be meant. */
-const STRUCTURAL = new RegExp(`^[ ${OTHER_SPACE}]+|[ ${OTHER_SPACE}]+$|(?<=[:,{[-])[ ${OTHER_SPACE}]+|[ ${OTHER_SPACE}]+(?=[}\\]#])`, 'gm');
+const SPACES = new RegExp(`[ ${OTHER_SPACE}]+`, 'g');
+
+/** Makes spaces plain at the beginning and end of a line, and beside YAML's punctuation. In the middle of a text they may be meant. */
+function plainIfStructural(spaces: string, offset: number, text: string): string {
+  const [before = '\n', after = '\n'] = [text[offset - 1], text[offset + spaces.length]];
+  return '\r\n:,{[-'.includes(before) || '\r\n}]#'.includes(after) ? ' '.repeat(spaces.length) : spaces;
+}
 
 /** Zero-width spaces, soft hyphens and direction marks. Joiners belong to some scripts and to emoji, but never beside ASCII. */
 const INVISIBLE =
@@ -20,7 +25,7 @@ const EMPTY_LAST_DOCUMENT = /\n---\s*$/;
 export const asPlainYaml = (text: string): string =>
   withoutInvisible(text)
     .replace(/\r(?!\n)/g, '\n')
-    .replace(STRUCTURAL, (spaces) => ' '.repeat(spaces.length))
+    .replace(SPACES, plainIfStructural)
     .replace(FENCED, '$1$2')
     .replace(EMPTY_LAST_DOCUMENT, '\n');
 

@@ -18,11 +18,16 @@ export type Resolved<T> = { readonly ok: true; readonly value: T } | { readonly 
 const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
 const WHOLE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
 
+/** The patterns that take an address apart are slow on very long texts. */
+const MAX_ADDRESS_LENGTH = 4_000;
+const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
+
 /**
  * The text with each `${NAME}` replaced by that environment variable. Problems name variables, never values.
  * Left of the `@` of an address the values are percent-encoded, so that a password may hold any character.
  */
 export function expand(text: string, sources: ValueSources): Resolved<string> {
+  if (text.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   const problems: string[] = [];
   const credentialsEnd = /^\w+:\/\/[^/]*@/.exec(text)?.[0].length ?? 0;
   const value = text.replaceAll(REFERENCE, (_, name: string, offset: number) => {
@@ -106,6 +111,7 @@ function taken(text: string, where: string, name: string, what: 'token' | 'passw
 
 /** A store's address: text in which passwords are `${NAME}`, or one `${NAME}` as a whole. */
 export function resolveStoreUrl(written: string, protocols: readonly string[], key: string, sources: ValueSources): Resolved<Secret> {
+  if (written.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   if (/\/\/[^/@]*:(?![^@]*\$\{)[^/@]+@/.test(written)) {
     return { ok: false, problems: [`never put a password in an address; write \${NAME} in its place`] };
   }

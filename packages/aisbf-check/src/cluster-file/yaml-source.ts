@@ -14,6 +14,7 @@ import {
 import { UNDECODED } from './decode-text.js';
 import type { Problem } from './problem.js';
 import { asPlainYaml, isInTypedQuotes, slipIn, TAB, TYPED_DASH, TYPED_QUOTES } from './typed-signs.js';
+import { yamlLimitProblem } from './yaml-limits.js';
 
 export type Path = readonly (string | number)[];
 
@@ -91,6 +92,9 @@ function misreadValuesIn(document: Document.Parsed, text: string, place: (offset
 
 export function readYaml(written: string): YamlSource {
   const text = asPlainYaml(written);
+  const tooLarge = yamlLimitProblem(text);
+  if (tooLarge !== undefined)
+    return { value: undefined, broken: true, problems: [tooLarge], valueAt: () => tooLarge, keyAt: () => tooLarge };
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
 

@@ -20,7 +20,7 @@ test('the work for a long line does not grow with the square of its length', asy
     yield '\nend';
   }
   const lengths: number[] = [];
-  for await (const line of splitLines(pieces())) lengths.push(line.length);
+  for await (const lines of splitLines(pieces())) lengths.push(...lines.map(({ length }) => length));
   expect(lengths).toEqual([LINE_LENGTH, 3]);
 });
 

@@ -16,7 +16,8 @@ import { inTodaysWords } from './in-todays-words.js';
 import { type JsonValue, jsonValues } from './json-values.js';
 import { mergeRecords } from './merge-records.js';
 import { messageOf, RecordError } from './record-error.js';
-import { linesOf } from './record-lines.js';
+import { checkHeapToJudge, RecordTooLarge } from './record-limits.js';
+import { checkFileSize, linesOf } from './record-lines.js';
 import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
@@ -38,14 +39,26 @@ const redactorOf = oncePer((started: RunStarted) => new Redactor([], started));
  * Reads a run record back, a merged one, or an export of one. A last line that was torn off by a kill is left out. Secrets of the embedded cluster come
  * back without values, and secrets that earlier versions recorded from responses are redacted.
  *
- * @throws {RecordError} where the file cannot be read, is no record, or is of another version
+ * @throws {RecordError} where the file cannot be read, is too large, is no record, or is of another version
  */
 export async function readRecord(path: string): Promise<RunRecord> {
-  const runs: Parts[] = [];
-  for await (const json of jsonValues(linesOf(path))) take(runs, json, path);
+  const runs = await readRuns(path);
   const [first, ...others] = runs;
   if (first === undefined) throw notARecord(path, 'it holds no complete event');
   return { ...(others.length === 0 ? first : mergeRecords(runs)), path };
+}
+
+async function readRuns(path: string): Promise<readonly Parts[]> {
+  const runs: Parts[] = [];
+  try {
+    await checkFileSize(path);
+    for await (const json of jsonValues(linesOf(path))) take(runs, json, path);
+    checkHeapToJudge(runs);
+    return runs;
+  } catch (cause) {
+    if (cause instanceof RecordTooLarge) throw new RecordError(`Failed to read the run record ${path}: ${cause.message}`, { cause });
+    throw cause;
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allChecks, assess } from 'aisbf-check';
-import { readNamedRecord } from 'aisbf-check/runs';
+import { readConfigurationText, readNamedRecord } from 'aisbf-check/runs';
 import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 import type { LabOptions } from '../lab-options.js';
@@ -52,7 +52,7 @@ export async function labFrom(path: string): Promise<LabOptions> {
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {
-    return optionsOf(labFileSchema.parse(JSON.parse(await readFile(file, 'utf8'))));
+    return optionsOf(labFileSchema.parse(JSON.parse(await readConfigurationText(file))));
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : String(cause);
     throw new LabUsageError(`Failed to read ${file}: ${why}. Please name a lab.json that reproduce wrote.`, { cause });

@@ -1,6 +1,6 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { whyUnreadable } from '../../cluster-file/read-text.js';
+import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { todaysCheck } from '../../compat/todays-check.js';
 import type { Check } from '../core/check.js';
 import { allChecks } from '../registry.js';
@@ -47,7 +47,7 @@ const owning = (check: Check): Check => ({
 });
 
 async function checksIn(file: string): Promise<readonly Check[]> {
-  const bytes = await readFile(file).catch((cause: unknown) => {
+  const bytes = await readConfigurationBytes(file).catch((cause: unknown) => {
     throw new OwnCheckError(file, whyUnreadable(cause), 'make the file readable', cause);
   });
   const source = sourceOf(file, bytes);

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { access, constants, readFile, rm, writeFile } from 'node:fs/promises';
+import { access, constants, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, parse, relative, sep } from 'node:path';
+import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { packageFolder } from '../../model/package-info.js';
 import { runnable } from '../../model/runnable.js';
 import { UsageError } from '../exit-codes.js';
@@ -71,7 +72,7 @@ export async function keepPartial(path: string, answers: InitAnswers, io: Io): P
 
 /** What an earlier dialog kept for this file. */
 export async function readPartial(path: string): Promise<InitAnswers | undefined> {
-  const text = await readFile(partialPath(path), 'utf8').catch(() => undefined);
+  const text = await readConfigurationText(partialPath(path)).catch(() => undefined);
   return text === undefined ? undefined : earlierAnswers(text);
 }
 

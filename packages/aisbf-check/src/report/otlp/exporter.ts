@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
+import { readSecretBytes } from '../../cluster-file/read-text.js';
 import { packageInfo } from '../../model/package-info.js';
 import { environmentProxy, proxyAgents } from '../outbound/index.js';
 import { setting } from './setting.js';
@@ -25,7 +25,7 @@ function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
   if (environmentProxy(setting('ENDPOINT') ?? '', process.env) === undefined) return {};
   const [ca, cert, key] = ['CERTIFICATE', 'CLIENT_CERTIFICATE', 'CLIENT_KEY']
     .map(setting)
-    .map((path) => (path === undefined ? undefined : readFileSync(path)));
+    .map((path) => (path === undefined ? undefined : readSecretBytes(path)));
   const { httpAgent, httpsAgent } = proxyAgents(process.env, { ca, cert, key });
   return { httpAgentOptions: (protocol) => (protocol === 'http:' ? httpAgent : httpsAgent) };
 }

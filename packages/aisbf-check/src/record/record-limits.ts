@@ -1,0 +1,69 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+const MB = 1_000_000;
+const MIB = 2 ** 20;
+
+/** A merged record of 1,000 nodes has 249 MB in 200,000 lines, or in 12 million lines if it is indented. */
+const MAX_BYTES = 1_000 * MB;
+const MAX_LINES = 50_000_000;
+/** V8 has no string longer than 536 million characters. */
+const MAX_VALUE_LENGTH = 500 * MB;
+
+/** The heap that judging takes for each observation, beyond the observation itself (measured with `npm run bench:scale`). */
+const JUDGING_BYTES_PER_OBSERVATION = 5_500;
+
+/** A record is too large to be read. The message says why, and what to do. */
+export class RecordTooLarge extends Error {
+  override readonly name = 'RecordTooLarge';
+}
+
+const overLimit = (what: string): RecordTooLarge =>
+  new RecordTooLarge(
+    `${what} (aisbf-check explain limits). Please check that it is a run record, or split the run with --node or --route.`,
+  );
+
+export function checkBytes(bytes: number): void {
+  if (bytes > MAX_BYTES) throw overLimit(`its content is larger than the limit of ${MAX_BYTES / MB} MB`);
+}
+
+export function checkLines(lines: number): void {
+  if (lines > MAX_LINES) throw overLimit(`it has more lines than the limit of ${MAX_LINES / 1e6} million`);
+}
+
+/** Checks a line or JSON value that is still being collected. Joining its pieces takes up to two bytes for each character. */
+export function checkValueLength(length: number): void {
+  if (length > MAX_VALUE_LENGTH) throw overLimit(`a line or JSON value is longer than the limit of ${MAX_VALUE_LENGTH / MB} MB`);
+  checkHeap(2 * length);
+}
+
+/** Checks that runs which have been read can also be judged. */
+export function checkHeapToJudge(runs: readonly { readonly observations: readonly unknown[] }[]): void {
+  checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * JUDGING_BYTES_PER_OBSERVATION);
+}
+
+/** V8's own figure includes the young generation, which holds nothing for long. So the option counts where it is given. */
+function heapLimit(): number {
+  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
+  return Math.min(given === undefined ? Number.POSITIVE_INFINITY : Number(given) * MIB, getHeapStatistics().heap_size_limit);
+}
+
+const HEAP_LIMIT = heapLimit();
+/** The gap between these two shares of the heap keeps a record near the limit from causing one collection after the other. */
+const COLLECT_ABOVE = 0.9;
+const REFUSE_ABOVE = 0.8;
+
+/** Refuses to go on if `moreBytes` would not fit into the heap. V8 would abort the process instead, and nothing can catch that. */
+export function checkHeap(moreBytes: number): void {
+  const share = (): number => (getHeapStatistics().used_heap_size + moreBytes) / HEAP_LIMIT;
+  if (share() <= COLLECT_ABOVE) return;
+  // The used size includes garbage, such as records that were read before.
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+  if (share() <= REFUSE_ABOVE) return;
+  const limit = Math.round(HEAP_LIMIT / MIB);
+  throw new RecordTooLarge(
+    `it is too large for the memory limit of ${limit} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limit)}`,
+  );
+}
