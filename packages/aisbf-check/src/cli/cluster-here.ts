@@ -5,6 +5,7 @@ import { findClusterFile } from '../cluster-file/find-cluster-file.js';
 import { readConfigurationText } from '../cluster-file/read-text.js';
 import { expandShortForms } from '../cluster-file/short-forms.js';
 import { resolveHttpUrl } from '../cluster-file/value-sources.js';
+import { valueLimitProblem } from '../cluster-file/yaml-limits.js';
 import { readYaml } from '../cluster-file/yaml-source.js';
 import type { Io } from './io.js';
 
@@ -24,7 +25,8 @@ export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?
     });
     const place = z.object({ url, host: z.string().exactOptional() });
     const schema = z.object({ name: z.string(), entry: place.exactOptional(), nodes: z.array(place.extend({ id: z.string() })) });
-    return schema.safeParse(expandShortForms(readYaml(await readConfigurationText(file)).value ?? {})).data;
+    const value = expandShortForms(readYaml(await readConfigurationText(file)).value ?? {});
+    return valueLimitProblem(value) === undefined ? schema.safeParse(value).data : undefined;
   } catch {
     // Whoever needs the file says what is wrong with it.
     return undefined;

@@ -8,11 +8,20 @@ const parse = (text: string, token = 'a-token') => parseCluster(text, { file: 'c
 const times = (count: number, item: (index: number) => string): string => Array.from({ length: count }, (_, index) => item(index)).join('');
 const nodes = (count: number): string => `nodes:\n${times(count, (index) => `  - id: n${index}\n    url: http://n${index}\n`)}`;
 
-test('a list may have 10,000 entries', () => expect(parse(nodes(10_000)).nodes).toHaveLength(10_000));
+test('a file of 2,000 nodes is read', () => expect(parse(nodes(2_000)).nodes).toHaveLength(2_000));
 
 test.each([
-  ['entries of a list', nodes(10_002), 'limit of 10000 entries'],
-  ['keys of a map', times(10_002, (index) => `key${index}: 1\n`), 'limit of 10000 entries'],
+  ['items of a list', `nodes: [${'a,'.repeat(10_002)}]`, 'limit of 10000 items'],
+  ['keys of a map', times(2_002, (index) => `key${index}: 1\n`), 'limit of 2000 keys'],
+  ['aliases', `nodes: [&a x, ${'*a ,'.repeat(5_001)}]`, 'limit of 5000 aliases'],
+  ['line breaks in a value', `name: |\n a${'\n'.repeat(200_000)} b`, 'limit of 200000 YAML tokens'],
+  ['values behind aliases', `a: &a [${'1,'.repeat(5_000)}]\nb: [${'*a ,'.repeat(50)}]`, 'limit of 200000 values'],
+  ['values behind an alias of itself', 'nodes: &a [*a ]', 'limit of 200000 values'],
+  [
+    'calls of routes',
+    `identities: [${times(500, (index) => `{ username: u${index} },`)}]\nroutes: [${times(500, (index) => `a/m${index},`)}]`,
+    'limit of 200000 values',
+  ],
   ['tokens', NODES + '# a comment\n'.repeat(100_000), 'limit of 200000 YAML tokens'],
   ['levels', `nodes: ${'['.repeat(1_000)}`, 'limit of 100 levels'],
   ['characters of an address', `nodes: ["http://n1${'/'.repeat(5_000)}x"]`, 'limit of 4000 characters'],

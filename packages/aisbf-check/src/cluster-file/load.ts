@@ -12,6 +12,7 @@ import { readConfigurationText, readTokenText, whyUnreadable } from './read-text
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
 import { withWrittenKeys } from './written-keys.js';
+import { valueLimitProblem } from './yaml-limits.js';
 import { readYaml } from './yaml-source.js';
 import { type Finding, findingsOf } from './zod-problems.js';
 
@@ -91,6 +92,8 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
   const schema = clusterSchema(sources);
   const value = expandShortForms(source.value ?? {});
+  const tooManyValues = valueLimitProblem(value);
+  if (tooManyValues !== undefined) throw new ClusterFileError(options.file, [tooManyValues]);
   // Used once: to compile it would take longer.
   const parsed = schema.safeParse(value, { jitless: true });
   const unknown = unknownRequired(value, options.checks);

@@ -1,6 +1,6 @@
 import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
-import { expand, type Resolved, type ValueSources } from './value-sources.js';
+import { ADDRESS_TOO_LONG, expand, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
 /** What stands for the variables of the environment. */
 export const FROM_ENVIRONMENT = 'env';
@@ -73,6 +73,7 @@ export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['b
   if (written === FROM_ENVIRONMENT) return fromEnvironment(by, sources);
   const { url, noProxy = [] } = typeof written === 'string' ? { url: written } : written;
   if (url === FROM_ENVIRONMENT) return failed('write proxy: env, and list the exceptions in NO_PROXY');
+  if (url.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   if (/^(\w+:\/\/)?[^/@]*:(?![^@]*\$\{)[^/@]+@/.test(url)) return failed(`never put a password in an address; write \${NAME} in its place`);
   const expanded = expand(url, sources);
   if (!expanded.ok) return expanded;

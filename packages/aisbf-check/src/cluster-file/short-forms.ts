@@ -51,13 +51,14 @@ interface Caller {
 /** A model alone is a route, called by every identity that can: a global token reaches nothing that belongs to a user. */
 function routesOf(list: readonly unknown[], all: readonly Caller[]): readonly unknown[] {
   const taken = idsOf(list);
+  const everyone = all.map(({ id }) => id);
+  const users = all.filter(({ isGlobal }) => !isGlobal).map(({ id }) => id);
   const callersOf = (model: unknown): readonly string[] => {
     const belongsToUser = typeof model === 'string' && model.startsWith('user-');
-    const able = all.filter(({ isGlobal }) => !(belongsToUser && isGlobal));
-    // It belongs to one of them, and nothing says to whom: the schema asks for a caller.
-    if (belongsToUser && able.length > 1) return [];
-    // Nobody can: the check says so, with what to declare.
-    return (able.length === 0 ? all : able).map(({ id }) => id);
+    // Without a user nobody can call it: the check says so, with what to declare.
+    if (!belongsToUser || users.length === 0) return everyone;
+    // With several users nothing says whose it is: the schema asks for a caller.
+    return users.length > 1 ? [] : users;
   };
   return list.map((one) => {
     if (typeof one === 'string') {

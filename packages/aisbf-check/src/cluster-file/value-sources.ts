@@ -19,8 +19,8 @@ const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
 const WHOLE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
 
 /** The patterns that take an address apart are slow on very long texts. */
-const MAX_ADDRESS_LENGTH = 4_000;
-const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
+export const MAX_ADDRESS_LENGTH = 4_000;
+export const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
 
 /**
  * The text with each `${NAME}` replaced by that environment variable. Problems name variables, never values.

@@ -1,23 +1,36 @@
 import { CST, Lexer, LineCounter, Parser } from 'yaml';
 import type { Problem } from './problem.js';
 
-/** The YAML library needs up to 700 bytes for each token. A node with an id, an address and a host takes 13 tokens. */
+/** The YAML library needs about 1 kB for each token. A node with an id, an address and a host takes 13 tokens. */
 const MAX_TOKENS = 200_000;
-/** The library compares every key of a map with every other. */
-const MAX_ENTRIES = 10_000;
+const MAX_LIST_ITEMS = 10_000;
+/** The library compares every key of a map with every other, and searches all anchors for each alias. */
+const MAX_MAP_KEYS = 2_000;
+const MAX_ALIASES = 5_000;
 /** The library, and the schema after it, call themselves for each level. */
 const MAX_DEPTH = 100;
+const MAX_VALUES = 200_000;
 
-/** Spaces, and the marks that the lexer inserts, are not counted. */
-const UNCOUNTED: readonly (CST.TokenType | null)[] = ['space', 'scalar', 'doc-mode'];
+/** White space counts only by its line breaks, and the marks that the lexer inserts do not count. */
+const UNCOUNTED: readonly (CST.TokenType | null)[] = ['space', 'newline', 'scalar', 'doc-mode'];
 
-function limitExceeded({ stack }: Parser, tokens: number): string | undefined {
+/** The library splits a value at its line breaks and escapes, so each of them costs as much as a token. */
+function tokensIn(lexeme: string): number {
+  const breaks = lexeme.split(/[\n\\]/, MAX_TOKENS + 1).length - 1;
+  return UNCOUNTED.includes(CST.tokenType(lexeme)) ? breaks : breaks + 1;
+}
+
+function limitExceeded({ stack }: Parser, tokens: number, aliases: number): string | undefined {
   if (tokens > MAX_TOKENS) return `the file exceeds the limit of ${MAX_TOKENS} YAML tokens (keys, values, punctuation, line breaks)`;
+  if (aliases > MAX_ALIASES) return `the file exceeds the limit of ${MAX_ALIASES} aliases`;
   if (stack.length > MAX_DEPTH) return `lists and maps are nested deeper than the limit of ${MAX_DEPTH} levels`;
   const innermost = stack.findLast(CST.isCollection);
+  if (innermost === undefined) return undefined;
   // The parser opens the next entry before it knows whether there is one.
-  const isTooLong = innermost !== undefined && innermost.items.length > MAX_ENTRIES + 1;
-  return isTooLong ? `this list or map exceeds the limit of ${MAX_ENTRIES} entries` : undefined;
+  const entries = innermost.items.length - 1;
+  const isMap = innermost.type === 'block-map' || (innermost.type === 'flow-collection' && innermost.start.source === '{');
+  if (isMap) return entries > MAX_MAP_KEYS ? `this map exceeds the limit of ${MAX_MAP_KEYS} keys` : undefined;
+  return entries > MAX_LIST_ITEMS ? `this list exceeds the limit of ${MAX_LIST_ITEMS} items` : undefined;
 }
 
 /** The first place where a text would cost the YAML library too much memory or time. Reading stops there. */
@@ -26,14 +39,28 @@ export function yamlLimitProblem(text: string): Problem | undefined {
   lines.addNewLine(0);
   const parser = new Parser(lines.addNewLine);
   let tokens = 0;
+  let aliases = 0;
   for (const lexeme of new Lexer().lex(text)) {
-    if (!UNCOUNTED.includes(CST.tokenType(lexeme))) tokens += 1;
+    tokens += tokensIn(lexeme);
+    if (CST.tokenType(lexeme) === 'alias') aliases += 1;
     // The parser advances only while its output is consumed.
     Array.from(parser.next(lexeme));
-    const message = limitExceeded(parser, tokens);
+    const message = limitExceeded(parser, tokens, aliases);
     if (message === undefined) continue;
     const { line, col } = lines.linePos(parser.offset);
     return { line, column: col, path: '', message };
+  }
+  return undefined;
+}
+
+/** A short file may stand for very many values: an alias repeats its anchor, and a route without identities names all of them. */
+export function valueLimitProblem(parsed: unknown): Problem | undefined {
+  const values = [parsed];
+  for (const value of values) {
+    if (typeof value === 'object' && value !== null) values.push(...Object.values(value));
+    if (values.length <= MAX_VALUES) continue;
+    const message = `the file exceeds the limit of ${MAX_VALUES} values, with aliases and the identities of each route written out`;
+    return { line: 1, column: 1, path: '', message };
   }
   return undefined;
 }

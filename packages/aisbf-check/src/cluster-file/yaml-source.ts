@@ -14,7 +14,7 @@ import {
 import { UNDECODED } from './decode-text.js';
 import type { Problem } from './problem.js';
 import { asPlainYaml, isInTypedQuotes, slipIn, TAB, TYPED_DASH, TYPED_QUOTES } from './typed-signs.js';
-import { yamlLimitProblem } from './yaml-limits.js';
+import { valueLimitProblem, yamlLimitProblem } from './yaml-limits.js';
 
 export type Path = readonly (string | number)[];
 
@@ -90,11 +90,18 @@ function misreadValuesIn(document: Document.Parsed, text: string, place: (offset
   return problems;
 }
 
+const refused = (problem: Problem): YamlSource => ({
+  value: undefined,
+  broken: true,
+  problems: [problem],
+  valueAt: () => problem,
+  keyAt: () => problem,
+});
+
 export function readYaml(written: string): YamlSource {
   const text = asPlainYaml(written);
   const tooLarge = yamlLimitProblem(text);
-  if (tooLarge !== undefined)
-    return { value: undefined, broken: true, problems: [tooLarge], valueAt: () => tooLarge, keyAt: () => tooLarge };
+  if (tooLarge !== undefined) return refused(tooLarge);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
 
@@ -150,6 +157,8 @@ export function readYaml(written: string): YamlSource {
   if (broken && slips.length > 0) problems.length = 0;
   problems.push(...slips);
   const converted = broken ? undefined : convert(() => document.toJS());
+  const tooManyValues = converted?.ok ? valueLimitProblem(converted.value) : undefined;
+  if (tooManyValues !== undefined) return refused(tooManyValues);
   if (converted?.ok === false) {
     problems.push({
       line: 1,
