@@ -74,9 +74,14 @@ export function crossCheck(value: unknown): readonly Finding[] {
   ];
 }
 
+/** Where each id stands first. `indexOf` for each would take quadratic time in a long list. */
+const firstIndexes = (ids: readonly string[]): ReadonlyMap<string, number> =>
+  new Map(ids.map((id, index) => [id, index] as const).reverse());
+
 function duplicates(list: string, key: string, ids: readonly string[]): readonly Finding[] {
+  const firstAt = firstIndexes(ids);
   return ids.flatMap((id, index) => {
-    const first = ids.indexOf(id);
+    const first = firstAt.get(id);
     if (id === '' || first === index) return [];
     return [{ path: [list, index, key], at: 'value', message: `${id} is already the ${key} of ${list}[${first}]` } satisfies Finding];
   });
@@ -119,13 +124,12 @@ function references({ identities, routes, consistency }: Outline): readonly Find
     id === '' || known.includes(id) ? [] : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, known)}` }];
   return [
     ...routes.flatMap((route, r) => route.identities.flatMap((id, i) => unknown(id, ['routes', r, 'identities', i]))),
-    ...routes.flatMap((route, r) =>
-      route.identities.flatMap((id, i): readonly Finding[] =>
-        id === '' || route.identities.indexOf(id) === i
-          ? []
-          : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
-      ),
-    ),
+    ...routes.flatMap((route, r) => {
+      const firstAt = firstIndexes(route.identities);
+      return route.identities.flatMap((id, i): readonly Finding[] =>
+        id === '' || firstAt.get(id) === i ? [] : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
+      );
+    }),
     ...consistency.flatMap((item, c) => unknown(item.as, ['consistency', c, 'as'])),
   ];
 }
