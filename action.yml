@@ -88,7 +88,7 @@ runs:
           program=$installed
         else
           # The lock file pins every dependency, and links our own packages from this checkout. The last step of a build writes the stamp.
-          cd "$GITHUB_ACTION_PATH"
+          cd "$GITHUB_ACTION_PATH" || exit
           if [ ! -e node_modules/.aisbf-check-build ]; then
             npm ci --include dev "${quiet[@]}"
             npm run --silent build
