@@ -138,9 +138,15 @@ export function clusterSchema(sources: ValueSources) {
     environment: id.default('production'),
     contract: z.enum(['auto', 'aisbf-0.99', 'playbook']).default('auto').describe('What a node promises; auto: detected.'),
     release: optional(z.string().regex(/^\d+\.\d+\.\d+$/, "must be a release such as '0.99.87'")),
+    authentication: optional(z.boolean()).describe(
+      'false: auth.enabled is false on every node, on purpose. A node that requires a token is then a finding. Default: true.',
+    ),
     entry: optional(
       z.strictObject({
         url: httpUrl,
+        stickySessions: optional(z.boolean()).describe(
+          "true: the balancer keeps a dashboard session on the node that created it, so nodes need not accept each other's sessions.",
+        ),
         upstreamHeader: optional(headerName),
         maxBodyBytes: optional(z.int().min(1024).max(LARGEST_BODY)).describe(
           'The largest request body that clients may send. One request of that size is sent, which no provider gets.',
@@ -160,6 +166,7 @@ export function clusterSchema(sources: ValueSources) {
           standby: optional(z.boolean()).describe(
             'true: the balancer may send it nothing for now (backup, canary, blue and green, another region). false: it has to.',
           ),
+          workers: optional(positive).describe('How many processes serve this address, as set by WEB_CONCURRENCY or uvicorn --workers.'),
           mysqlHost: optional(text),
           upstream: optional(text),
         }),
@@ -171,6 +178,9 @@ export function clusterSchema(sources: ValueSources) {
         url: mysqlUrl('url'),
         writeUrl: optional(mysqlUrl('writeUrl')),
         nodesAccount: optional(mysqlUrl('nodesAccount')),
+        responseCache: optional(z.boolean()).describe(
+          'true: the nodes keep their response cache in MySQL. It is not tested there, and a response in the declared Redis is a finding.',
+        ),
         tls: optional(tls),
       }),
     ),

@@ -21,6 +21,8 @@ export interface ClusterNode {
   readonly drain?: Reprieve;
   /** True: the balancer may send it nothing for now. False: it has to. Left out: who knows. */
   readonly standby?: boolean;
+  /** How many processes serve this address. If it is left out, several processes are a warning. */
+  readonly workers?: number;
   /** The host MySQL sees this node connect from: a supporting fact only. */
   readonly mysqlHost?: string;
   /** How the balancer's header names this node, where that is neither its id nor its host:port. */
@@ -48,6 +50,8 @@ export interface DashboardAccount {
 
 export interface Entry {
   readonly url: string;
+  /** True if the balancer keeps a dashboard session on the node that created it. */
+  readonly stickySessions?: boolean;
   /** Response header that names the upstream that answered. */
   readonly upstreamHeader?: string;
   /** The largest request body that clients may send through it. */
@@ -61,6 +65,8 @@ export interface MysqlTarget {
   readonly writeUrl?: Secret;
   /** An account with the nodes' own grants, to see what they see. */
   readonly nodesAccount?: Secret;
+  /** True if the nodes keep their response cache in MySQL. */
+  readonly responseCache?: boolean;
   /** Of every account; left out: no TLS. */
   readonly tls?: Tls;
 }
@@ -243,6 +249,8 @@ export interface Cluster {
   readonly contract: 'auto' | 'aisbf-0.99' | 'playbook';
   /** A release such as `0.99.87` whose quirks hold; left out: found by asking. */
   readonly release?: string;
+  /** False if authentication is disabled on every node, on purpose. */
+  readonly authentication?: boolean;
   readonly entry?: Entry;
   readonly nodes: readonly ClusterNode[];
   readonly identities: readonly Identity[];

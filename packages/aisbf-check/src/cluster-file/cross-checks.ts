@@ -7,10 +7,14 @@ const anything = z.unknown().optional();
 const listOf = <T extends z.ZodType>(item: T) => z.array(item.catch(() => item.parse({}))).catch([]);
 
 const named = z.looseObject({ id: text, name: text });
+const store = z.looseObject({ responseCache: anything }).optional().catch(undefined);
 const identity = z.looseObject({ id: text, kind: text, username: anything, harness: anything, token: anything, password: anything });
 
 /** As much of the file as cross-checks read, tolerant of everything else: they run on files that have other problems too. */
 const outline = z.looseObject({
+  authentication: anything,
+  mysql: store,
+  redis: store,
   nodes: listOf(named),
   identities: listOf(identity),
   routes: listOf(z.looseObject({ id: text, identities: z.array(text).catch([]) })),
@@ -63,7 +67,12 @@ export function crossCheck(value: unknown): readonly Finding[] {
       'id',
       file.consistency.map((item) => item.id),
     ),
-    ...file.identities.flatMap((one, index) => [...username(one, ['identities', index]), ...credential(one, ['identities', index])]),
+    ...file.identities.flatMap((one, index) => [
+      ...username(one, ['identities', index]),
+      ...credential(one, ['identities', index], file.authentication !== false),
+    ]),
+    ...usersWithoutAuthentication(file),
+    ...twoResponseCaches(file),
     ...file.neighbours.flatMap(({ probe }, index) =>
       probe?.identity ? username(probe.identity, ['neighbours', index, 'probe', 'identity']) : [],
     ),
@@ -92,12 +101,12 @@ function username(one: Outline['identities'][number], path: readonly (string | n
   return [{ path: [...path, 'username'], at: 'value', message: 'is missing: which user owns this token?' }];
 }
 
-function credential(one: Outline['identities'][number], path: readonly (string | number)[]): readonly Finding[] {
+function credential(one: Outline['identities'][number], path: readonly (string | number)[], needsToken: boolean): readonly Finding[] {
   if (!['global', 'user', 'dashboard'].includes(one.kind)) return [];
   const [needed, foreign] = one.kind === 'dashboard' ? (['password', 'token'] as const) : (['token', 'password'] as const);
   const missing = (key: string, why: string): Finding => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
   return [
-    ...(one[needed] === undefined ? [missing(needed, `a ${one.kind} identity needs one`)] : []),
+    ...(one[needed] === undefined && (needsToken || needed === 'password') ? [missing(needed, `a ${one.kind} identity needs one`)] : []),
     ...(one[foreign] === undefined
       ? []
       : [{ path: [...path, foreign], at: 'key' as const, message: `a ${one.kind} identity takes no ${foreign}: remove it` }]),
@@ -106,6 +115,17 @@ function credential(one: Outline['identities'][number], path: readonly (string |
       ? [{ path: [...path, 'harness'], at: 'key' as const, message: 'only a user identity can be the dedicated test user' }]
       : []),
   ];
+}
+
+function usersWithoutAuthentication({ authentication, identities }: Outline): readonly Finding[] {
+  if (authentication !== false) return [];
+  const message = 'a node without authentication knows no user: remove this identity, or authentication: false';
+  return identities.flatMap(({ kind }, index) => (kind === 'user' ? [{ path: ['identities', index], at: 'value', message }] : []));
+}
+
+function twoResponseCaches({ mysql, redis }: Outline): readonly Finding[] {
+  if (mysql?.responseCache !== true || redis?.responseCache !== true) return [];
+  return [{ path: ['mysql', 'responseCache'], at: 'value', message: 'redis.responseCache is true as well: nodes have one response cache' }];
 }
 
 function harness({ identities }: Outline): readonly Finding[] {

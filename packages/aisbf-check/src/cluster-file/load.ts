@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { Secret } from '../model/secret.js';
 import { addressOf } from './addresses.js';
 import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
@@ -112,10 +113,13 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   throw new ClusterFileError(options.file, problems);
 }
 
+/** A global identity may have no token only where authentication is off. Nodes ignore the token then, so any text will do. */
+const ANY_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
+
 /** Tokens and accounts stand in one list of the file, and are two kinds of things to everybody else. */
 function resolved({ identities: listed, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
-  const identities = listed.flatMap(({ kind, token, password: _, ...one }): readonly Identity[] =>
-    kind === 'dashboard' || token === undefined ? [] : [{ ...one, kind, token }],
+  const identities = listed.flatMap(({ kind, token = ANY_TOKEN, password: _, ...one }): readonly Identity[] =>
+    kind === 'dashboard' ? [] : [{ ...one, kind, token }],
   );
   const dashboards = listed.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
     kind !== 'dashboard' || username === undefined || password === undefined ? [] : [{ id, username, password }],

@@ -39,6 +39,12 @@ function identitiesOf(list: readonly unknown[]): readonly unknown[] {
   });
 }
 
+/** The operator of a cluster without authentication has no token to declare, but every route needs a caller. */
+function withAnonymousCaller(identities: readonly unknown[]): readonly unknown[] {
+  const hasCaller = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
+  return hasCaller ? identities : [...identities, { id: free('anonymous', idsOf(identities)), kind: 'global' }];
+}
+
 /** `autoselect:chat-default` is called `chat-default`, `alpha/chat-model` is called `alpha-chat-model`. */
 const nameOf = (model: string): string =>
   model.replace(/^(rotations?|autoselect(ions)?|user-(provider|rotation|autoselect))[:/]/, '').replace(/[:/]/g, '-');
@@ -92,7 +98,9 @@ export function expandShortForms(written: unknown): unknown {
   const value = withLongWebhook(written);
   if (!isObject(value)) return value;
   const nodes = listOf(value['nodes']);
-  const identities = listOf(value['identities']);
+  const isOpen = value['authentication'] === false;
+  const listed = listOf(value['identities'] ?? (isOpen ? [] : undefined));
+  const identities = isOpen && listed !== undefined ? withAnonymousCaller(listed) : listed;
   const routes = listOf(value['routes']);
   const long = identities === undefined ? undefined : identitiesOf(identities);
   return {

@@ -1,3 +1,4 @@
+import { isAuthenticationOff } from '../checks/core/choices.js';
 import { DECLARATIONS } from '../checks/core/declare.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { isNarrowed } from '../record/gaps.js';
@@ -9,7 +10,8 @@ import type { RunView } from './rule.js';
  * database, so a node on a file of its own looks like all others. A run that was narrowed on purpose does not say so.
  */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
-  if (isNarrowed(record.started)) return [];
+  // A cluster without authentication has no user to declare; its report lists the database as not tested.
+  if (isNarrowed(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];
   return [

@@ -1,3 +1,4 @@
+import { isAuthenticationOff } from '../checks/core/choices.js';
 import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
 import { isUndeclared } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
@@ -64,8 +65,12 @@ function isEnough(name: DeclarationName, check: string, { ctx, checks }: RunView
 
 type Need = Omit<Addition, 'checks'> & { readonly check: string };
 
+/** A cluster without authentication has no users, so these cannot be added to its file. */
+const NEEDS_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
+
 function declarationNeeded(check: string, reason: string, view: RunView): readonly Need[] {
   const named = declarationIn(reason);
+  if (isAuthenticationOff(view.ctx.cluster) && NEEDS_A_USER.includes(named)) return [];
   const name = named === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : named;
   return name === undefined || !isEnough(name, check, view) ? [] : [{ check, label: labelOf(name), example: DECLARATIONS[name].example }];
 }

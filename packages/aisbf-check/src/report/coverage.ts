@@ -1,4 +1,5 @@
 import type { CheckContext } from '../checks/core/check.js';
+import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../checks/core/choices.js';
 import { DECLARATIONS, type DeclarationName, declarationOf } from '../checks/core/declare.js';
 import { missingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
@@ -35,13 +36,16 @@ function lacking(area: string, cases: readonly JudgedCase[]): readonly NotCovere
 /** A row that is written there and looked for on every node: the only proof that takes no completion, and what `revocation` changes. */
 function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   const { mysql, allow } = ctx.cluster;
+  if (isAuthenticationOff(ctx.cluster)) return [untold('tokens and use of the database', 'authentication is off', 'identities')];
   if (mysql === undefined) return [missing('database', 'mysql')];
   const undeclared = missingForCanary(ctx);
   if (undeclared !== undefined) return [missing('database writes', undeclared)];
   return allow.includes('mutates') ? [] : [needsAllow('database writes', 'mutates')];
 }
 
-function cacheCoverage({ redis, allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
+function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
+  const { redis, allow } = cluster;
+  if (isResponseCacheInMysql(cluster)) return [untold('response cache', 'it is in MySQL, where it is not read', 'shared-cache')];
   if (redis === undefined) return [missing('cache', 'redis')];
   return allow.includes('spends') ? lacking('cache', cases) : [needsAllow('cache', 'spends')];
 }
@@ -90,6 +94,15 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
         : []),
       ...(because('no-process-mark') ? [needsAllow('nodes as separate processes', 'mutates')] : []),
       ...(because('no-login-count') ? [untold('nodes as separate processes', 'no login count to compare', 'separate-processes')] : []),
+      ...(cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id))
+        ? [untold('each worker by itself', 'a request cannot choose its worker', 'separate-processes')]
+        : []),
+      ...(because('reload-of-one-worker') ? [untold('dashboard changes', 'a reload reaches one worker', 'config-convergence')] : []),
+      ...(because('limit-of-each-worker') ? [untold('rate limit', 'each worker counts for itself', 'spread-limit')] : []),
+      ...(because('sticky-sessions') ? [untold('dashboard sessions across nodes', 'they are sticky', 'dashboard-session')] : []),
+      ...(because('no-session-through-balancer')
+        ? [untold('sticky sessions', 'the dashboard is not usable through the balancer', 'dashboard-session')]
+        : []),
       ...(because('no-echo') ? [untold('isolation of responses', 'no two models repeat a test word', 'isolation')] : []),
       ...(of('latency').some(({ verdict }) => verdict.status === 'not-applicable' && verdict.data['because'] === 'busy')
         ? [untold('latency', 'this machine was too busy', 'latency')]

@@ -1,4 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
+import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { accesses, accessOf, partOf } from './access.js';
@@ -13,7 +14,10 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   layer: 'auth',
   severity: 'critical',
   version: 1,
-  notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
+  notApplicable({ cluster }) {
+    if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
+    return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
+  },
   needs: () => [[]],
   cells: (ctx) => {
     const pairs = accesses(ctx).map(({ client, endpoint }) => ({

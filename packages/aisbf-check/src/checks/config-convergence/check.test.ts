@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { alice, baseCluster, context } from '../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { twoWorkersEach } from '../../../testing/stored/choices.js';
 import { type Edit, http, httpOf, instead, sql } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { goesRed } from '../../../testing/stored/reds.js';
@@ -61,6 +62,15 @@ goesRed(configConvergence, [
     data: { change: 'saved', withinMs: 5000, savedOn: A },
     stillGreen: others,
     edits: listing('saved', EMPTY),
+  },
+  {
+    fault: 'a worker that the reload did not reach shows the old listing',
+    cell: at(C),
+    status: 'not-applicable',
+    code: 'inconclusive',
+    data: { because: 'reload-of-one-worker' },
+    stillGreen: others,
+    edits: [...listing('saved', EMPTY), ...twoWorkersEach()],
   },
   {
     fault: 'the first node saves into a copy: it is the one to blame, and the next is saved on',

@@ -6,9 +6,10 @@ import { noneDeclared, toDeclare } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { allowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
-import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
+import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../core/results.js';
 import { type ChangeWords, judgeChanges } from '../scenarios/changes.js';
 import { notForHere } from '../scenarios/convergence.js';
+import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
 import type { ConfigConvergenceKind } from './kind.js';
 import { judgeLost } from './lost.js';
 import { type Person, personOf } from './person.js';
@@ -18,18 +19,22 @@ import { mostOfSeries } from './series.js';
 const CHECK = 'config-convergence';
 
 /** A node that may go on with what it kept from an earlier listing shows nothing by that. */
-function* keptOn({ node, first = [], ask: send }: Watcher): Judging<ProbeResult | undefined> {
+function* keptOn(ctx: CheckContext, { node, first = [], ask: send }: Watcher): Judging<ProbeResult | undefined> {
+  if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
+    const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
+    return notApplicable('inconclusive', reason, [send.key], { because: 'reload-of-one-worker' });
+  }
   const responses = yield* together(first.map((request) => attempt(answered(request))));
   if (responses.some((response) => response.kind === 'value' && hasForgotten(response.value.view))) return undefined;
   const reason = `${node} was not made to reload, and may show a cached listing`;
   return unknown('inconclusive', reason, [...first.map(({ key }) => key), send.key], { because: 'config-frozen' });
 }
 
-const words: ChangeWords = {
+const wordsFor = (ctx: CheckContext): ChangeWords => ({
   shown: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
-  excuse: keptOn,
+  excuse: (watcher) => keptOn(ctx, watcher),
   mustBeLetIn: true,
-};
+});
 
 function* judgeNode(ctx: CheckContext, person: Person, node: string): Judging<TestResult<ConfigConvergenceKind>> {
   const { lost, landed } = yield* savesOf(ctx, person);
@@ -37,7 +42,7 @@ function* judgeNode(ctx: CheckContext, person: Person, node: string): Judging<Te
   if (own !== undefined) return yield* judgeLost(own);
   if (landed === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
-  const result = yield* judgeChanges(landed.question, node, words);
+  const result = yield* judgeChanges(landed.question, node, wordsFor(ctx));
   return { ...result, data: { ...result.data, savedOn: landed.anchor } };
 }
 
@@ -60,7 +65,10 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, identity }));
   },
   sharesCost: () => 'series',
-  worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length + MAX_ANCHORS * mostOfSeries(ctx), completions: 0 }),
+  worstCase: (_testCase, ctx) => ({
+    requests: probedNodes(ctx.cluster).length * (1 + CONNECTIONS.most) + MAX_ANCHORS * mostOfSeries(ctx),
+    completions: 0,
+  }),
   *judge({ node = '' }, ctx) {
     const person = personOf(ctx);
     if (person === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');

@@ -1,4 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
+import { hasStickySessions } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
@@ -6,8 +7,10 @@ import { judgeHonoured } from './honoured.js';
 import type { DashboardSessionKind } from './kind.js';
 import { judgeLogin } from './login.js';
 import { MAX_ANCHORS } from './sessions.js';
+import { judgeSticky, SESSION_CONNECTIONS } from './sticky.js';
 
 const CHECK = 'dashboard-session';
+const STICKY = 'sticky';
 
 export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   id: CHECK,
@@ -20,16 +23,25 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
   needs: () => [[]],
-  cells: (ctx) =>
-    probedNodes(ctx.cluster).flatMap(({ id: node }) =>
-      (ctx.cluster.dashboards ?? []).flatMap(({ id }) => ['login', 'honoured'].map((part) => ({ check: CHECK, node, identity: id, part }))),
-    ),
+  cells({ cluster }) {
+    const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
+    return [
+      ...probedNodes(cluster).flatMap(({ id: node }) =>
+        accounts.flatMap((account) => ['login', 'honoured'].map((part) => ({ ...account, node, part }))),
+      ),
+      ...(hasStickySessions(cluster) ? accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY })) : []),
+    ];
+  },
   // Whoever shows what is honoured logs in everywhere.
-  sharesCost: ({ identity }) => identity,
-  worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS), completions: 0 }),
+  sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
+  worstCase: ({ part }, ctx) => ({
+    requests: part === STICKY ? 1 + SESSION_CONNECTIONS : probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS),
+    completions: 0,
+  }),
   *judge({ node = '', identity, part }, ctx) {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);
+    if (part === STICKY) return yield* judgeSticky(ctx, account);
     const login = yield* judgeLogin(ctx, node, account);
     return part === 'login' || login.status === 'not-applicable' ? login : yield* judgeHonoured(ctx, node, account);
   },

@@ -1,8 +1,9 @@
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
+import { hasStickySessions } from '../core/choices.js';
 import type { Judging } from '../core/judging.js';
-import { fail, pass, unknown } from '../core/results.js';
+import { fail, notApplicable, pass, unknown } from '../core/results.js';
 import { sessionRequest } from '../probes/dashboard.js';
 import type { DashboardSessionKind } from './kind.js';
 import { type Group, sessionsOf } from './sessions.js';
@@ -26,6 +27,10 @@ export function* judgeHonoured(ctx: CheckContext, node: string, account: Dashboa
     return others === ''
       ? unknown('inconclusive', `no other node than ${node} gave a session`, evidence, { because: 'nobody-to-compare-with' })
       : pass(`${node} accepts sessions of ${others}`, evidence, { honours, anchors });
+  if (hasStickySessions(ctx.cluster) && !refused.includes(node))
+    return notApplicable('inconclusive', `${node} accepts no session of ${refused.join(', ')}, and sessions are sticky`, evidence, {
+      because: 'sticky-sessions',
+    });
 
   const data = { honours, anchors, groups: groups.map(({ nodes }) => nodes) };
   const majority = majorityOf(groups);

@@ -1,4 +1,6 @@
-import { type Check, defineCheck } from '../core/check.js';
+import type { TestCase } from '../../model/test-case.js';
+import { type Check, type CheckContext, defineCheck } from '../core/check.js';
+import { isAuthenticationOff } from '../core/choices.js';
 import { identityOf, probedNodes } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { judgeIdentity } from './accepted.js';
@@ -6,10 +8,22 @@ import { judgeEnvironment, neighboursWithToken } from './environment.js';
 import type { IdentitiesKind } from './kind.js';
 import { judgeUnknown, withoutToken, withWrongToken } from './rejected.js';
 import { judgeRow } from './row.js';
+import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
 const ENVIRONMENT = 'environment';
 const ROW = 'row';
+
+const unknownCallerCases = (node: string): readonly TestCase[] => ['no-token', 'wrong-token'].map((part) => ({ check: CHECK, node, part }));
+
+const allCases = (ctx: CheckContext): readonly TestCase[] => [
+  ...probedNodes(ctx.cluster).flatMap((node) => [
+    ...ctx.cluster.identities.map((identity) => ({ check: CHECK, node: node.id, identity: identity.id, part: 'accepted' })),
+    ...unknownCallerCases(node.id),
+    ...(neighboursWithToken(ctx).length === 0 ? [] : [{ check: CHECK, node: node.id, part: ENVIRONMENT }]),
+  ]),
+  ...(ctx.cluster.mysql === undefined ? [] : ctx.cluster.identities.map(({ id }) => ({ check: CHECK, identity: id, part: ROW }))),
+];
 
 export const identities: Check<IdentitiesKind> = defineCheck({
   id: CHECK,
@@ -19,15 +33,7 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
   needs: () => [[]],
-  cells: (ctx) => [
-    ...probedNodes(ctx.cluster).flatMap((node) => [
-      ...ctx.cluster.identities.map((identity) => ({ check: CHECK, node: node.id, identity: identity.id, part: 'accepted' })),
-      { check: CHECK, node: node.id, part: 'no-token' },
-      { check: CHECK, node: node.id, part: 'wrong-token' },
-      ...(neighboursWithToken(ctx).length === 0 ? [] : [{ check: CHECK, node: node.id, part: ENVIRONMENT }]),
-    ]),
-    ...(ctx.cluster.mysql === undefined ? [] : ctx.cluster.identities.map(({ id }) => ({ check: CHECK, identity: id, part: ROW }))),
-  ],
+  cells: (ctx) => (isAuthenticationOff(ctx.cluster) ? probedNodes(ctx.cluster).flatMap(({ id }) => unknownCallerCases(id)) : allCases(ctx)),
   worstCase: ({ part }, ctx) => ({
     requests: part === ENVIRONMENT ? ctx.cluster.identities.length + neighboursWithToken(ctx).length : part === 'row' ? 2 : 1,
     completions: 0,
@@ -36,7 +42,10 @@ export const identities: Check<IdentitiesKind> = defineCheck({
     if (part === ENVIRONMENT) return yield* judgeEnvironment(ctx, node);
     const identity = identityOf(ctx.cluster, id);
     if (part === ROW && identity !== undefined) return yield* judgeRow(ctx, identity);
-    if (part !== 'accepted') return yield* judgeUnknown(ctx, node, part === 'no-token' ? withoutToken : withWrongToken);
+    if (part !== 'accepted') {
+      const judgeCaller = isAuthenticationOff(ctx.cluster) ? judgeOpenNode : judgeUnknown;
+      return yield* judgeCaller(ctx, node, part === 'no-token' ? withoutToken : withWrongToken);
+    }
     return identity === undefined ? needMissing('an identity', `${id} is not declared`) : yield* judgeIdentity(ctx, node, identity);
   },
 });

@@ -2,7 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 
 /** What `identities` says of a caller on a node, or of an identity in the database. */
 export interface IdentitiesKind {
-  readonly code: 'let-in' | 'of-neighbour' | 'row-differs' | 'user-deactivated';
+  readonly code: 'let-in' | 'token-required' | 'of-neighbour' | 'row-differs' | 'user-deactivated';
   readonly data: {
     /** Of the declared identity. */
     readonly kind: Identity['kind'];

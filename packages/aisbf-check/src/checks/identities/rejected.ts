@@ -9,21 +9,21 @@ import { asNobody, tokenProbe, toNode } from '../probes/http.js';
 import type { IdentitiesKind } from './kind.js';
 
 /** Somebody whom no node may let in, and what a node says to that. */
-interface Unknown {
+export interface UnknownCaller {
   readonly bearer: Bearer;
   readonly who: string;
   readonly expected: number;
   readonly wanted: Refusal;
 }
 
-export const withoutToken: Unknown = {
+export const withoutToken: UnknownCaller = {
   bearer: asNobody,
   who: 'a caller without a token',
   expected: 401,
   wanted: 'missing-authorization',
 };
 
-export const withWrongToken: Unknown = {
+export const withWrongToken: UnknownCaller = {
   bearer: { kind: 'wrong' },
   who: 'a caller with a made-up token',
   expected: 403,
@@ -34,7 +34,7 @@ export const withWrongToken: Unknown = {
 export function* judgeUnknown(
   ctx: CheckContext,
   node: string,
-  { bearer, who, expected, wanted }: Unknown,
+  { bearer, who, expected, wanted }: UnknownCaller,
 ): Judging<TestResult<IdentitiesKind>> {
   const request = tokenProbe(ctx, toNode(node), bearer);
   const { view, reading } = yield* answered(request);

@@ -1,4 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
+import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { probedNodes } from '../core/nodes.js';
 import { balancerRoots } from '../scenarios/balancer-roots.js';
@@ -17,6 +18,7 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   severity: 'critical',
   version: 1,
   notApplicable({ cluster }) {
+    if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
     if (cluster.entry === undefined) return noneDeclared('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },

@@ -1,8 +1,10 @@
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
-import { requestKey } from '../../model/key.js';
-import type { HttpRequest } from '../../model/probe-request.js';
+import { destinationName, requestKey } from '../../model/key.js';
+import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asNobody, factorsOf, toNode } from './http.js';
+
+const BALANCER: Destination = { kind: 'balancer' };
 
 /** The cookies of that account's login on that node. */
 const jarOf = (account: DashboardAccount, node: string): string => `${account.id}'s session from ${node}`;
@@ -11,15 +13,21 @@ const jarOf = (account: DashboardAccount, node: string): string => `${account.id
  * The login form of a node, filled in. It changes nothing but what a node notes of every login (the time, and an old kind of password
  * hash is renewed), so it counts as a read.
  */
-export function loginRequest(ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest {
+export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
+  loginAt(ctx, toNode(node), account);
+
+/** The same form, sent through the balancer. */
+export const balancerLoginRequest = (ctx: CheckContext, account: DashboardAccount): HttpRequest => loginAt(ctx, BALANCER, account);
+
+function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount): HttpRequest {
   const { login } = ctx.contract.dashboard;
   const parts = {
-    to: toNode(node),
+    to,
     bearer: asNobody,
     method: 'POST' as const,
     path: login.path,
     form: { [login.username]: account.username, [login.password]: { passwordOf: account.id } },
-    jar: jarOf(account, node),
+    jar: jarOf(account, destinationName(to)),
   };
   return {
     kind: 'http',
@@ -76,6 +84,14 @@ export function sessionRequest(ctx: CheckContext, node: string, account: Dashboa
     factors: { ...factorsOf(parts.to, parts.bearer), identity: account.id },
     ...parts,
   };
+}
+
+/** The dashboard's probe through the balancer, on a new connection, with the cookies of {@link balancerLoginRequest}. */
+export function balancerSessionRequest(ctx: CheckContext, account: DashboardAccount, nth: number): HttpRequest {
+  const jar = jarOf(account, destinationName(BALANCER));
+  const parts = { to: BALANCER, bearer: asNobody, method: 'GET' as const, path: ctx.contract.dashboard.probe, jar, fresh: true };
+  const factors = { ...factorsOf(parts.to, parts.bearer), identity: account.id };
+  return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', factors, ...parts };
 }
 
 /** One thing that a person does on that node's dashboard after the login there. */

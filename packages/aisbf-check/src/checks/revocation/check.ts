@@ -1,4 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
+import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { mutatesNotAllowed, needMissing, unknown } from '../core/results.js';
@@ -33,6 +34,7 @@ export const revocation: Check<ChangeKind> = defineCheck({
   severity: 'critical',
   version: 2,
   notApplicable(ctx) {
+    if (isAuthenticationOff(ctx.cluster)) return AUTHENTICATION_OFF;
     const missing = missingForCanary(ctx);
     if (missing !== undefined) return noneDeclared(missing);
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : notForHere(ctx);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
+import { declareWorkers, servedBy } from '../../../testing/stored/choices.js';
 import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../testing/stored/reds.js';
@@ -134,9 +135,8 @@ goesRed(separateProcesses, [
   {
     fault: 'several processes behind one address',
     cell: testCase(B),
-    status: 'unknown',
-    code: 'inconclusive',
-    data: { because: 'several-processes' },
+    code: 'several-processes',
+    data: { processes: 2 },
     cluster: readOnly,
     stillGreen: [testCase(A)],
     edits: [showing({}), inTurn(http({ node: B, method: 'HEAD' }), [listing(ORDERS[1]), listing(ORDERS[2])])],
@@ -144,11 +144,19 @@ goesRed(separateProcesses, [
   {
     fault: 'several processes behind one address that hides their marks',
     cell: testCase(B),
-    status: 'unknown',
-    code: 'inconclusive',
-    data: { because: 'several-processes' },
+    code: 'several-processes',
+    data: { processes: 2 },
     stillGreen: [testCase(A)],
     edits: [showing(HIDDEN), inTurn(http({ node: B, path: LOGIN }), [toLogin(1, REFUSED), toLogin(2, REFUSED)])],
+  },
+  {
+    fault: 'a node with declared workers has two addresses',
+    cell: testCase(B),
+    code: 'one-process',
+    data: { nodes: [A, B], proven: false },
+    cluster: declareWorkers(healthy().started.cluster, 2),
+    stillGreen: [testCase(C)],
+    edits: [showing(TWO_ARE_ONE), servedBy(A, [0, 1]), servedBy(B, [1, 0]), servedBy(C, [2, 3])],
   },
   {
     fault: 'the dashboard is closed',
@@ -166,7 +174,7 @@ describe('what it takes', () => {
   const logins = (sent: readonly HttpRequest[]) => sent.filter(({ path }) => path === LOGIN);
 
   test('a healthy cluster is read from, and gets no failed login, whatever is allowed', () => {
-    expect(sentWith({}).map(({ method, effect }) => [method, effect])).toEqual(Array.from({ length: 6 }, () => ['HEAD', 'read']));
+    expect(sentWith({}).map(({ method, effect }) => [method, effect])).toEqual(Array.from({ length: 24 }, () => ['HEAD', 'read']));
   });
 
   test('nodes that look alike get none where nothing may be written', () => {

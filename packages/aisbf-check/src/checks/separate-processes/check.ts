@@ -1,9 +1,10 @@
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
+import { declaredWorkers, declaresSeveralWorkers } from '../core/choices.js';
 import { afterAll, type Judging, type Responses } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { fail, notApplicable, notEvaluated, pass, unknown } from '../core/results.js';
-import type { SeparateProcessesKind } from './kind.js';
+import type { SeparateProcessesKind, Separation } from './kind.js';
 import { evidenceOf, mostRequests, separations } from './separations.js';
 
 const CHECK = 'separate-processes';
@@ -19,8 +20,27 @@ function leftOut(responses: Responses, keys: readonly string[]): ProbeResult | u
 }
 
 /** Reading does not tell; failed logins may, where writing is allowed. */
-const hidden = (ctx: CheckContext, reason: string, evidence: readonly string[]): TestResult<SeparateProcessesKind> =>
-  notApplicable('not-declared', reason, evidence, { because: allowed(ctx, 'mutates') ? 'no-login-count' : 'no-process-mark' });
+function hidden(ctx: CheckContext, node: string, reason: string, evidence: readonly string[]): TestResult<SeparateProcessesKind> {
+  const mayLoginsTell = !allowed(ctx, 'mutates') && !declaresSeveralWorkers(ctx.cluster, node);
+  return notApplicable('not-declared', reason, evidence, { because: mayLoginsTell ? 'no-process-mark' : 'no-login-count' });
+}
+
+/** Fewer processes than declared are no failure: an idle worker may take none of the connections. */
+function judgeSeveral(
+  ctx: CheckContext,
+  node: string,
+  { processes, origins, leadsTo }: Extract<Separation, { kind: 'several' }>,
+  evidence: readonly string[],
+): TestResult<SeparateProcessesKind> {
+  const workers = declaredWorkers(ctx.cluster, node);
+  const seen = `${processes} processes responded at the address of ${node}`;
+  const data = { processes, origins, ...(workers === undefined ? {} : { workers }) };
+  if (leadsTo.length > 0)
+    return fail('several-processes', `${seen}, and some look like those of ${leadsTo.join(', ')}`, evidence, { ...data, leadsTo });
+  if (workers === undefined) return fail('several-processes', seen, evidence, data);
+  const reason = `${seen}, and the cluster file says workers: ${workers}`;
+  return processes > workers ? fail('several-processes', reason, evidence, data) : pass(reason, evidence, data);
+}
 
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SeparateProcessesKind>> {
   const state = (yield* separations(ctx, undefined)).get(node) ?? { kind: 'unseen' };
@@ -28,18 +48,13 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
   const evidence = evidenceOf(ctx, responses, node, state.kind === 'one-process' ? state.nodes : []);
   switch (state.kind) {
     case 'unseen':
-      return leftOut(responses, evidence) ?? hidden(ctx, `the dashboard of ${node} does not respond as its release should`, evidence);
+      return leftOut(responses, evidence) ?? hidden(ctx, node, `the dashboard of ${node} does not respond as its release should`, evidence);
     case 'alike':
-      return hidden(ctx, `${state.nodes.join(', ')} look alike, as one in 120 pairs of separate processes does`, evidence);
+      return hidden(ctx, node, `${state.nodes.join(', ')} look alike, as one in 120 pairs of separate processes does`, evidence);
     case 'uncounted':
       return notApplicable('not-declared', `${node} never locked a name after failed logins`, evidence, { because: 'no-login-count' });
     case 'several':
-      return unknown(
-        'inconclusive',
-        `several processes respond at the address of ${node}: it leads to a balancer or to several nodes`,
-        evidence,
-        { because: 'several-processes', origins: state.origins },
-      );
+      return judgeSeveral(ctx, node, state, evidence);
     case 'uncertain':
       return unknown('inconclusive', `${node} counted more failed logins than it was sent, and no other node shares its count`, evidence, {
         because: 'maybe-one-process',
@@ -64,7 +79,7 @@ export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   title: 'every node is a separate process',
   layer: 'node',
   severity: 'error',
-  version: 2,
+  version: 3,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined),
   needs: () => [[]],
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),

@@ -1,6 +1,6 @@
 /** What `separate-processes` says of a node. */
 export interface SeparateProcessesKind {
-  readonly code: 'one-process' | 'not-declared';
+  readonly code: 'one-process' | 'several-processes' | 'not-declared';
   readonly data: {
     /** The nodes that are one process. */
     readonly nodes: readonly string[];
@@ -8,6 +8,11 @@ export interface SeparateProcessesKind {
     readonly origins: readonly string[];
     /** By failed logins; else the nodes only look alike. */
     readonly proven: boolean;
+    /** How many processes responded at the node's address, and how many the cluster file declares. */
+    readonly processes: number;
+    readonly workers: number;
+    /** Other nodes whose processes seem to respond at this address too. */
+    readonly leadsTo: readonly string[];
   };
 }
 
@@ -17,7 +22,7 @@ export type Separation =
   | { readonly kind: 'unseen' }
   /** The node never locked the name: it does not count, or several processes share the address. */
   | { readonly kind: 'uncounted' }
-  | { readonly kind: 'several'; readonly origins: readonly string[] }
+  | { readonly kind: 'several'; readonly processes: number; readonly origins: readonly string[]; readonly leadsTo: readonly string[] }
   /** It shows a mark that no other node has, or locks a name of its own and counts nothing of what others were sent. */
   | { readonly kind: 'separate'; readonly by: 'mark' | 'logins' }
   /** Alike in what is read; only failed logins would tell. */

@@ -103,7 +103,7 @@ export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Jud
     if (group !== undefined) return { kind: 'one-process', nodes: group, origins, proven: true };
     if (suspects.includes(node)) return { kind: 'uncertain' };
     if (all.slice(0, times + 1).some(({ meaning }) => meaning !== 'refused')) return { kind: 'unseen' };
-    if (origins.length > 1) return { kind: 'several', origins };
+    if (origins.length > 1) return { kind: 'several', processes: origins.length, origins, leadsTo: [] };
     const after = all.slice(times + 1).map(({ meaning }) => meaning);
     if (after.includes('locked')) return { kind: 'separate', by: 'logins' };
     return { kind: after.includes('unseen') ? 'unseen' : 'uncounted' };

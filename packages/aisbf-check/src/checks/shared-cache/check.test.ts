@@ -5,6 +5,7 @@ import { healthy } from '../../../testing/stored/records.js';
 import { goesRed } from '../../../testing/stored/reds.js';
 import { rerun } from '../../../testing/stored/rerun.js';
 import type { Outcome, RedisResponse } from '../../model/observation.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
 import { sharedCache } from './check.js';
 
 const WRITE = 'aisbf-3/-/-/-/write';
@@ -160,4 +161,16 @@ test.each([
   };
   const missed = [...resultsOf(hits, ...edits).values()].filter(({ code }) => code === 'not-served-from-cache');
   expect(missed.map(({ data }) => data['faultyNode'])).toEqual(named);
+});
+
+test('if the first route is not cached on any node, another route shows that the nodes use the cache', () => {
+  const isFirstRoute = (request: ProbeRequest): boolean => JSON.stringify(request).includes('"model":"alpha/');
+  const firstEntry = healthy().observations.find(({ question }) => question.kind === 'bracket' && isFirstRoute(question));
+  const entryOnlyOfOtherRoutes: Edit = (stored) => {
+    const { question } = stored;
+    if (question.kind !== 'bracket' || firstEntry === undefined) return undefined;
+    return lives(question.factors.node ?? '', isFirstRoute(question) ? ABSENT : 600)({ ...stored, outcome: firstEntry.outcome });
+  };
+  const results = resultsOf(entryOnlyOfOtherRoutes, instead(command('scan'), redis({ keys: [] })));
+  expect(results.get(`shared-cache/${WRITE}`)).toMatchObject({ status: 'pass', data: { ttl: 600 } });
 });

@@ -1,8 +1,10 @@
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
+import { isResponseCacheInMysql } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
 import { judgeBothEnds } from './faulty-end.js';
+import { judgeCacheInMysql } from './in-mysql.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeLifetime } from './lifetimes.js';
 import { writtenBy } from './write.js';
@@ -10,8 +12,9 @@ import { MAX_WRITERS, writersOf } from './writers.js';
 
 const CHECK = 'shared-cache';
 
-/** With one node there is nobody to read what another has written. */
-const partsOf = (ctx: CheckContext): readonly ('write' | 'read')[] => (probedNodes(ctx.cluster).length > 1 ? ['write', 'read'] : ['write']);
+/** A read needs another node, and an entry of that node which was seen in Redis. */
+const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
+  probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
 
 export const sharedCache: Check<SharedCacheKind> = defineCheck({
   id: CHECK,
@@ -19,7 +22,9 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   layer: 'cache',
   severity: 'error',
   version: 1,
-  notApplicable({ cluster: { redis } }) {
+  notApplicable({ cluster }) {
+    const { redis } = cluster;
+    if (isResponseCacheInMysql(cluster)) return redis === undefined ? 'the response cache is in MySQL, where it is not read' : undefined;
     if (redis === undefined) return noneDeclared('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
@@ -39,6 +44,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   },
   *judge({ node = '', part }, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
+    if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
     return part === 'read' ? yield* judgeBothEnds(ctx, node) : yield* judgeLifetime(ctx, node, (yield* writtenBy(ctx, node)).verdict);
   },
 });

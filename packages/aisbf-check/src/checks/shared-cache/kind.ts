@@ -3,6 +3,7 @@ import type { ChatKind } from '../scenarios/chat-result.js';
 /** What `shared-cache` says of what a node writes to the response cache, and of what it reads from there. */
 export interface SharedCacheKind {
   readonly code:
+    | 'cached-in-redis'
     | 'key-elsewhere'
     | 'key-nowhere'
     | 'ttl-missing'

@@ -1,7 +1,8 @@
 import type { RedisTarget } from '../../cluster-file/cluster.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
-import { afterAll, attempt, end, type Judging } from '../core/judging.js';
+import { afterAll, attempt, end, type Judging, together } from '../core/judging.js';
+import { probedNodes } from '../core/nodes.js';
 import { fail, pass, undeclared, unknown, withData, worst } from '../core/results.js';
 import { byName, shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
@@ -35,10 +36,10 @@ function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judgin
 }
 
 /** The chat of the first writer that completes; where none does, the last that was tried. Ends the test case where no writer can chat. */
-function* firstToComplete(ctx: CheckContext, redis: RedisTarget, node: string): Judging<Attempted> {
+function* firstToComplete(ctx: CheckContext, redis: RedisTarget, node: string, writers: readonly CachedModel[]): Judging<Attempted> {
   let last: Attempted | undefined;
   let reason: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
-  for (const writer of writersOf(ctx)) {
+  for (const writer of writers) {
     const tried = yield* attempt(chatBy(ctx, redis, node, writer));
     if (tried.kind === 'ended') {
       reason = worst([tried.verdict, reason]) ?? reason;
@@ -129,16 +130,46 @@ export interface Written {
   readonly entry?: Attempted;
 }
 
-function* write(ctx: CheckContext, node: string): Judging<Written> {
-  const { redis } = ctx.cluster;
-  if (redis === undefined) end(undeclared('redis', 'no Redis is declared'));
-  const entry = yield* firstToComplete(ctx, redis, node);
-  const verdict = yield* judgeEntry(ctx, redis, node, entry);
-  return verdict.status === 'pass' ? { verdict, entry } : { verdict };
+/** A {@link Written} with the writers that were not needed for it. */
+interface FirstWrite extends Written {
+  readonly untried: readonly CachedModel[];
 }
 
-/** Chats through a node, and judges what that left in the declared Redis. */
+function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
+  const { redis } = ctx.cluster;
+  if (redis === undefined) end(undeclared('redis', 'no Redis is declared'));
+  const entry = yield* firstToComplete(ctx, redis, node, writers);
+  const verdict = yield* judgeEntry(ctx, redis, node, entry);
+  const untried = writers.slice(writers.indexOf(entry.writer) + 1);
+  return verdict.status === 'pass' ? { verdict, entry, untried } : { verdict, untried };
+}
+
+function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
+  const written = yield* attempt(write(ctx, node, writers));
+  return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
+}
+
+const firstWriteBy = shared(byName, (ctx, node: string) => tryWrite(ctx, node, writersOf(ctx)));
+
+/** The codes of a write that left an entry somewhere in the declared Redis. */
+const FOUND_IN_REDIS: readonly Written['verdict']['code'][] = ['ok', 'key-elsewhere', 'ttl-missing', 'ttl-too-long'];
+
+export const isInRedis = ({ verdict }: Written): boolean => FOUND_IN_REDIS.includes(verdict.code);
+
+const isFirstWriteOfAnyNodeInRedis = shared(
+  () => '',
+  function* (ctx, _: undefined): Judging<boolean> {
+    return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);
+  },
+);
+
+/**
+ * Chats through a node, and judges what that left in the declared Redis. A route can have `enable_response_cache: false`, so if the first route
+ * leaves an entry on no node, the other routes decide.
+ */
 export const writtenBy = shared(byName, function* (ctx, node: string): Judging<Written> {
-  const written = yield* attempt(write(ctx, node));
-  return written.kind === 'value' ? written.value : { verdict: written.verdict };
+  const first = yield* firstWriteBy(ctx, node);
+  if (first.verdict.code !== 'key-nowhere' || (yield* isFirstWriteOfAnyNodeInRedis(ctx, undefined))) return first;
+  const others = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));
+  return others.find(isInRedis) ?? first;
 });

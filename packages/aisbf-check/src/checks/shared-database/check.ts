@@ -1,10 +1,11 @@
 import type { Effect } from '../../model/effect.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
+import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
 import { noneDeclared } from '../core/declare.js';
 import { type Attempt, attempt, type Judging } from '../core/judging.js';
 import { allowed, probedNodes, userIdentities, writableUsers } from '../core/nodes.js';
-import { fail, needMissing, undeclared, withData } from '../core/results.js';
+import { fail, needMissing, notApplicable, undeclared, withData } from '../core/results.js';
 import { mayInsert, missingForCanary } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 import { usageProbe } from '../scenarios/usage-probe.js';
@@ -52,6 +53,8 @@ const isDropped = ({ code, data }: TestResult): boolean =>
  * inserted.
  */
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
+  if (isAuthenticationOff(ctx.cluster))
+    return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
   const known = yield* attempt(knowsHeldToken(ctx, node));
   const withKnown = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
     known.kind === 'value' ? withData(result, { knowsDeclaredToken: known.value.value }) : result;
@@ -85,7 +88,7 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   needs(ctx): readonly (readonly Effect[])[] {
     const ways = waysBeyondReading(ctx).map((effect) => [effect]);
     // Where nothing declared proves more than reading does, no allowance would help: what is left to judge, the schema, takes none.
-    return ways.length === 0 ? [[]] : ways;
+    return ways.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : ways;
   },
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),

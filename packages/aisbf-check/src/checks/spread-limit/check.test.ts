@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { alice, baseCluster, context } from '../../../testing/checks/context.js';
 import { answered, unanswered } from '../../../testing/checks/outcomes.js';
+import { twoWorkersEach } from '../../../testing/stored/choices.js';
 import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
 import { goesRed } from '../../../testing/stored/reds.js';
 import { rerun } from '../../../testing/stored/rerun.js';
@@ -50,6 +51,22 @@ goesRed(spreadLimit, [
     edits: [letThrough, rejectedAfter(10)],
   },
   { fault: 'no limit is in force', cell, code: 'limit-not-in-force', data: { counted: null, refused: 0 }, cluster, edits: [letThrough] },
+  {
+    fault: 'two workers share the requests, and neither reaches the limit of a node',
+    cell,
+    status: 'not-applicable',
+    code: 'inconclusive',
+    data: { because: 'limit-of-each-worker' },
+    cluster,
+    edits: [letThrough, ...twoWorkersEach()],
+  },
+  {
+    fault: 'workers do not excuse a limit of the whole cluster',
+    cell,
+    code: 'limit-not-in-force',
+    cluster: declaring('cluster'),
+    edits: [letThrough, ...twoWorkersEach()],
+  },
   {
     fault: 'one node has a tighter limit',
     cell,

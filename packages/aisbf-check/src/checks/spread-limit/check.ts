@@ -2,6 +2,7 @@ import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { notEvaluated, spendsNotAllowed } from '../core/results.js';
+import { CONNECTIONS } from '../separate-processes/workers.js';
 import { judgeLimit } from './judge-limit.js';
 import type { SpreadLimitKind } from './kind.js';
 import { exhausting, spread } from './requests.js';
@@ -24,7 +25,7 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return { requests: 0, completions: 0 };
     const more = Math.max(exhausting(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
-    return { requests: spread(ctx, rateLimit).length + more, completions: 0 };
+    return { requests: spread(ctx, rateLimit).length + more + CONNECTIONS.most, completions: 0 };
   },
   *judge(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;

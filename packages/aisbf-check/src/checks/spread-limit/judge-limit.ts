@@ -2,7 +2,8 @@ import type { RateLimit } from '../../cluster-file/cluster.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
-import { fail, pass, unknown } from '../core/results.js';
+import { fail, notApplicable, pass, unknown } from '../core/results.js';
+import { hasSeveralWorkers } from '../separate-processes/workers.js';
 import { type Counted, sendCounted } from './counted.js';
 import type { SpreadLimitKind } from './kind.js';
 import { confirming, exhausting, spread } from './requests.js';
@@ -71,6 +72,11 @@ export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestRe
     return fail('limit-tighter', reason, evidence, { ...data, counted: null, nodes, ...served });
   }
   if (early.length === 0 && late.length === 0) {
+    const [exhausted = ''] = nodesOf(second);
+    if (declared === 'node' && (yield* hasSeveralWorkers(ctx, exhausted))) {
+      const reason = `each worker of ${exhausted} counts for itself, and ${requests + 1} requests exhausted none of them`;
+      return notApplicable('inconclusive', reason, evidence, { ...data, because: 'limit-of-each-worker' });
+    }
     const reason = `none of ${first.length} requests over all nodes was rejected, nor request ${requests + 1} of one node: no such limit is in force`;
     return fail('limit-not-in-force', reason, evidence, { ...data, counted: null });
   }

@@ -1,27 +1,12 @@
-import { isEqual } from 'es-toolkit';
 import type { Outcome } from '../../../src/model/observation.js';
-import type { ProbeRequest } from '../../../src/model/probe-request.js';
 import { answered } from '../../checks/outcomes.js';
+import { AUTHENTICATION_OFF_ON_THIRD, authenticationOffOn, separateSessionSecrets } from '../choices.js';
 import { type Edit, http, httpOf, instead, patched, type Where } from '../edits.js';
-import { stored } from '../records.js';
 import { both, responding, toCluster, toNodes, unknownToken, withModel } from './parts.js';
 import { edited, type Scenario } from './scenario.js';
 
 const node = 'aisbf-3';
 const ACCESS = ['node-health', 'identities', 'auth-matrix'];
-
-const withoutPlace = (request: ProbeRequest) => request.kind === 'http' && [request.method, request.path, request.bearer];
-
-/** Every node responds as aisbf-3 did in that record. */
-const asThirdNode =
-  (name: string): Edit =>
-  ({ question }) => {
-    const isThird = http({ node });
-    const own = stored(name).observations.find(
-      (one) => isThird(one.question, one) && isEqual(withoutPlace(one.question), withoutPlace(question)),
-    );
-    return own && { outcome: own.outcome };
-  };
 
 const onAnothersPath: Where = (_, one) => httpOf(one)?.body.includes('your own user-specific') === true;
 const letIn = (where: Where): Edit =>
@@ -72,9 +57,9 @@ export const ofUsers: readonly Scenario[] = [
     ],
   }),
   edited('authentication is disabled on every node', 'authentication-disabled: setting auth.enabled', {
-    record: 'node-auth-off@earlier',
+    record: AUTHENTICATION_OFF_ON_THIRD,
     checks: ['identities', 'auth-matrix'],
-    edits: [asThirdNode('node-auth-off@earlier')],
+    edits: [authenticationOffOn('aisbf-1', 'aisbf-2')],
   }),
   edited("a node accepts a user on another's path", 'node-accepts-forbidden-callers: node aisbf-3', {
     checks: ACCESS,
@@ -87,12 +72,7 @@ export const ofUsers: readonly Scenario[] = [
   }),
   edited('no node accepts the sessions of another', 'sessions-not-shared: everything *', {
     checks: ['node-health', 'dashboard-session'],
-    edits: [
-      instead(
-        (request) => request.kind === 'http' && request.to.kind === 'node' && request.jar?.endsWith(request.to.id) === false,
-        answered(303, '', { headers: { location: 'http://node.test/dashboard/login' } }),
-      ),
-    ],
+    edits: [separateSessionSecrets],
     attribution: 'everything',
   }),
   edited('every node keeps deleted tokens', 'node-keeps-revoked-tokens: everything *', {

@@ -1,0 +1,18 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { probedNodes } from './nodes.js';
+
+/** Whether the cluster file says that no node checks tokens. */
+export const isAuthenticationOff = ({ authentication }: Cluster): boolean => authentication === false;
+
+/** Why a check that needs tokens or users does not apply to such a cluster. */
+export const AUTHENTICATION_OFF = 'authentication is off, as the cluster file declares';
+
+export const isResponseCacheInMysql = ({ mysql }: Cluster): boolean => mysql?.responseCache === true;
+
+export const hasStickySessions = ({ entry }: Cluster): boolean => entry?.stickySessions === true;
+
+/** The value of `workers` for a node; undefined if the cluster file has none. */
+export const declaredWorkers = (cluster: Cluster, node: string): number | undefined =>
+  probedNodes(cluster).find(({ id }) => id === node)?.workers;
+
+export const declaresSeveralWorkers = (cluster: Cluster, node: string): boolean => (declaredWorkers(cluster, node) ?? 1) > 1;

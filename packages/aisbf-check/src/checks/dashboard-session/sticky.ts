@@ -1,0 +1,45 @@
+import type { DashboardAccount } from '../../cluster-file/cluster.js';
+import { loginMeaning, type SessionMeaning, sessionMeaning } from '../../contracts/dashboard.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { CheckContext } from '../core/check.js';
+import { afterAll, attempt, type Judging, together } from '../core/judging.js';
+import { answered } from '../core/responses.js';
+import { fail, notApplicable, pass } from '../core/results.js';
+import { balancerLoginRequest, balancerSessionRequest } from '../probes/dashboard.js';
+import type { DashboardSessionKind } from './kind.js';
+
+/** A balancer that picks one of two nodes at random keeps a session for 10 connections in 0.1% of runs. */
+export const SESSION_CONNECTIONS = 10;
+
+function* logsIn(request: HttpRequest): Judging<boolean> {
+  const login = yield* attempt(answered(request));
+  return login.kind === 'value' && loginMeaning(login.value.view, login.value.http.headers['location']) === 'logged-in';
+}
+
+function* trySession(request: HttpRequest): Judging<SessionMeaning> {
+  const page = yield* attempt(answered(request));
+  return page.kind === 'value' ? sessionMeaning(page.value.view, page.value.http.headers['location']) : 'unknown';
+}
+
+/**
+ * Holds the balancer to `entry.stickySessions`: a session that began through it must stay valid on new connections. Many balancers close the
+ * dashboard, and other checks report one that fails, so only a session that is sent back to the login is a failure here.
+ */
+export function* judgeSticky(ctx: CheckContext, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
+  // Other checks evaluate the order in which their requests pass the balancer.
+  yield* afterAll();
+  const login = balancerLoginRequest(ctx, account);
+  const notShown = (reason: string) => notApplicable('inconclusive', reason, [login.key], { because: 'no-session-through-balancer' });
+  if (!(yield* logsIn(login))) return notShown(`${account.id} cannot log in through the balancer`);
+  const requests = Array.from({ length: SESSION_CONNECTIONS }, (_, index) => balancerSessionRequest(ctx, account, index + 1));
+  const meanings = yield* together(requests.map(trySession));
+  const keysWith = (meaning: SessionMeaning) => requests.flatMap(({ key }, index) => (meanings[index] === meaning ? [key] : []));
+  const [refused, honoured] = [keysWith('refused'), keysWith('honoured')];
+  if (refused.length > 0) {
+    const reason = `${refused.length} of ${requests.length} requests with a session of ${account.id} were sent back to the login`;
+    return fail('session-lost', reason, [...refused, login.key], { lost: refused.length, of: requests.length });
+  }
+  if (honoured.length < requests.length) return notShown('the balancer did not serve every dashboard request');
+  return pass(`a session of ${account.id} stays valid through the balancer on ${requests.length} new connections`, honoured);
+}

@@ -1,0 +1,19 @@
+import type { TestResult } from '../../model/test-result.js';
+import type { CheckContext } from '../core/check.js';
+import { AUTHENTICATION_OFF } from '../core/choices.js';
+import { type Judging, resultOf } from '../core/judging.js';
+import { fail, notApplicable } from '../core/results.js';
+import type { IdentitiesKind } from './kind.js';
+import { judgeUnknown, type UnknownCaller } from './rejected.js';
+
+/**
+ * Holds a node to `authentication: false`: it must serve a caller whom a node with authentication rejects. That proves nothing about tokens, so
+ * the result is never a pass.
+ */
+export function* judgeOpenNode(ctx: CheckContext, node: string, caller: UnknownCaller): Judging<TestResult<IdentitiesKind>> {
+  const result = yield* resultOf(judgeUnknown(ctx, node, caller));
+  const { code, status, reason, evidence, data } = result;
+  if (code === 'let-in') return notApplicable('inconclusive', `${reason}: ${AUTHENTICATION_OFF}`, evidence);
+  if (status === 'pass') return fail('token-required', `${reason}, but the cluster file says authentication: false`, evidence, data);
+  return result;
+}

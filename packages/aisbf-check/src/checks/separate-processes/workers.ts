@@ -1,0 +1,50 @@
+import { methodOrder } from '../../contracts/dashboard.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../core/check.js';
+import { declaresSeveralWorkers } from '../core/choices.js';
+import { attempt, type Judging, together } from '../core/judging.js';
+import { answered } from '../core/responses.js';
+import { methodsRequest } from '../probes/dashboard.js';
+
+/** How many new connections a node gets. The first ones show whether it lists its methods at all. */
+export const CONNECTIONS = {
+  first: 2,
+  /** Two equally busy workers are missed on 8 connections in 0.8% of runs. */
+  usual: 8,
+  /** A cluster that is known to have workers gets more, so that every node's workers are counted. */
+  most: 24,
+} as const;
+
+/** The requests that show which processes serve a node's address. The node rejects them, which a guard may count, so most of them go last. */
+export const orderRequests = (ctx: CheckContext, node: string, connections: number): readonly HttpRequest[] =>
+  Array.from({ length: connections }, (_, index) => {
+    const request = methodsRequest(ctx, node, index + 1);
+    return index < CONNECTIONS.first ? request : { ...request, afterChats: true, isOptional: true };
+  });
+
+export interface Order {
+  /** Whether the node responded at all. */
+  readonly responded: boolean;
+  /** Undefined if the response is not the one that a release gives. */
+  readonly methods: string | undefined;
+}
+
+function* readOrder(request: HttpRequest): Judging<Order> {
+  const response = yield* attempt(answered(request));
+  if (response.kind === 'ended') return { responded: false, methods: undefined };
+  return { responded: true, methods: methodOrder(response.value.view, response.value.http.headers['allow']) };
+}
+
+export const readOrders = (ctx: CheckContext, node: string, connections: number): Judging<readonly Order[]> =>
+  together(orderRequests(ctx, node, connections).map(readOrder));
+
+/** The different orders that a node shows on that many connections, sorted. Each order belongs to another process. */
+export function* distinctOrders(ctx: CheckContext, node: string, connections: number): Judging<readonly string[]> {
+  const orders = yield* readOrders(ctx, node, connections);
+  return [...new Set(orders.flatMap(({ methods }) => methods ?? []))].toSorted();
+}
+
+/** Whether several processes serve a node's address, by declaration or by proof. State that one of them keeps says nothing of the others. */
+export function* hasSeveralWorkers(ctx: CheckContext, node: string): Judging<boolean> {
+  return declaresSeveralWorkers(ctx.cluster, node) || (yield* distinctOrders(ctx, node, CONNECTIONS.most)).length > 1;
+}
