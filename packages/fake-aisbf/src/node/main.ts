@@ -3,6 +3,7 @@ import process from 'node:process';
 import { openLogFiles } from './log-file.js';
 import { readOptions } from './options.js';
 import { activeQuirks } from './quirks.js';
+import { startWorkers, workersToStart } from './workers.js';
 
 /** Starts one fake node and serves until SIGTERM or SIGINT. Facts of the start go to stderr and its log file, one line each. */
 async function main(): Promise<void> {
@@ -13,6 +14,8 @@ async function main(): Promise<void> {
     process.stderr.write(`${line}\n`);
     toFile(line);
   };
+  const workers = workersToStart();
+  if (workers > 0) return startWorkers(workers, log);
   const [{ serve }, { fetchOf, makeApp }, { startNode }] = await Promise.all([
     import('@hono/node-server'),
     import('./app.js'),

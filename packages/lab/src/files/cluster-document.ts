@@ -24,6 +24,7 @@ export interface ClusterDocument {
     readonly mysqlHost: string;
     readonly upstream?: string;
     readonly standby?: boolean;
+    readonly workers?: number;
     readonly tls?: { readonly ca: string };
   }[];
   readonly identities: readonly (ClusterIdentity | ClusterAccount)[];

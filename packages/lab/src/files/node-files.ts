@@ -75,6 +75,8 @@ export interface NodeSetup {
   readonly sessionSecret?: string;
   /** Switches that only a fake node has. */
   readonly quirks: readonly string[];
+  /** How many processes serve the node's port. Only a fake node of the native engine can have several. */
+  readonly workers?: number;
   /** Left out: the lab's. */
   readonly release?: string;
 }

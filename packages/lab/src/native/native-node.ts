@@ -35,7 +35,8 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
   async function run(id: string, at: string, port: number, now: NodeSetup): Promise<Child> {
     await writeHome(at, now, options.sessionSecret);
     const release = now.release ?? options.lab.release;
-    return kind.start({ id, home: at, port, contract: options.lab.contract, release, quirks: now.quirks, proxy: egress.url, warden });
+    const { quirks, workers } = now;
+    return kind.start({ id, home: at, port, contract: options.lab.contract, release, quirks, workers, proxy: egress.url, warden });
   }
 
   const node: LabNode = {

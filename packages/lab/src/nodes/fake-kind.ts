@@ -31,7 +31,13 @@ export function fakeKind({ repair }: { readonly repair: boolean } = { repair: fa
         command: process.execPath,
         args: scriptAndArgs(node, repair),
         // As a released node: nothing of our own surroundings. NODE_EXTRA_CA_CERTS alone would cost each start 0.15 s of processor time.
-        env: { PATH: process.env['PATH'], HOME: node.home, HTTP_PROXY: node.proxy, http_proxy: node.proxy },
+        env: {
+          PATH: process.env['PATH'],
+          HOME: node.home,
+          HTTP_PROXY: node.proxy,
+          http_proxy: node.proxy,
+          WEB_CONCURRENCY: node.workers?.toString(),
+        },
         warden: node.warden,
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,
         readyTimeoutMs: 20_000,

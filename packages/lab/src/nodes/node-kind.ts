@@ -13,13 +13,15 @@ export interface NodeStart {
   readonly release: string;
   /** Switches that only a fake node has. */
   readonly quirks: readonly string[];
+  /** How many processes serve the port of a fake node; default: 1. */
+  readonly workers?: number | undefined;
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
   readonly warden: Warden;
 }
 
 /** What a node in a container is started with, besides the files in its HOME. */
-export type ContainedStart = Omit<NodeStart, 'warden' | 'proxy'>;
+export type ContainedStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
 
 /** How a node's container is started. */
 export interface ContainedLaunch {

@@ -15,6 +15,7 @@ import { slowModels } from './catalogue/slow-models.js';
 import { surroundings } from './catalogue/surroundings.js';
 import { switchedOff } from './catalogue/switched-off.js';
 import { traffic } from './catalogue/traffic.js';
+import { workers } from './catalogue/workers.js';
 import type { Variation, VariationGroup } from './variation.js';
 
 export const variationGroups: readonly VariationGroup[] = [
@@ -28,6 +29,7 @@ export const variationGroups: readonly VariationGroup[] = [
   slowModels,
   switchedOff,
   sidecars,
+  workers,
   sizes,
   releases,
   databases,
