@@ -9,6 +9,7 @@ import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.j
 import { CLOSED_URL } from '../support/closed-url.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
 
+const FILE = 'aisbf-check.yaml';
 const USER = { name: 'alice', token: 'tiny-user-token-51c8' };
 const ENV = { AISBF_CHECK_TOKEN: TINY_TOKEN, ALICE_TOKEN: USER.token };
 
@@ -68,9 +69,9 @@ const run = (script: Script, env: Readonly<Record<string, string>> = ENV, kept: 
   journey(
     {
       dialog: script.dialog,
-      look: lookAt(env, new AbortController().signal),
+      look: lookAt(env, new AbortController().signal, { file: FILE, caFiles: [] }),
       isSet: (name) => (env[name] ?? '') !== '',
-      problemOf: (answers) => problemOf(answers, env),
+      problemOf: (answers) => problemOf(answers, env, FILE),
     },
     kept,
   );
@@ -197,7 +198,7 @@ test('the user ops and a global token are two identities', () => {
     user: { username: 'ops', token: 'U' },
     routes: ['p/m'],
   };
-  expect(problemOf(answers, {})).toBeUndefined();
+  expect(problemOf(answers, {}, FILE)).toBeUndefined();
 });
 
 test("a user's token alone: what the nodes list can be chosen, and nothing is chosen already", async () => {
@@ -211,5 +212,5 @@ test("a user's token alone: what the nodes list can be chosen, and nothing is ch
   const answers = await run(script, { ALICE_TOKEN: USER.token });
   expect(script.seen.at(-1)).toBe('Routes that your apps call: rotation:support');
   expect(answers.routes).toEqual([]);
-  expect(problemOf({ ...answers, routes: ['rotation:support'] }, {})).toBeUndefined();
+  expect(problemOf({ ...answers, routes: ['rotation:support'] }, {}, FILE)).toBeUndefined();
 });

@@ -1,4 +1,5 @@
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 
 export const TINY_TOKEN = 'tiny-global-token-9b1e';
@@ -56,6 +57,10 @@ export interface TinyNodeOptions {
   readonly user?: { readonly name: string; readonly token: string };
   /** Rotations that its public page names. */
   readonly rotations?: readonly string[];
+  /** Bodies that replace or add to those of its pages, by path. */
+  readonly pages?: Readonly<Record<string, unknown>>;
+  /** It serves https with this certificate. */
+  readonly tls?: { readonly cert: string; readonly key: string };
   /** Address of this machine to listen on; left out: loopback. */
   readonly address?: string;
   /** Headers of every response. */
@@ -76,11 +81,13 @@ function answerTo(path: string, authorization: string | undefined, token: string
 export async function startTinyNode(options: TinyNodeOptions = {}): Promise<TinyNode> {
   const requests: string[] = [];
   const traceparents: (string | undefined)[] = [];
-  const server = createServer((request, response) => {
+  const respond: RequestListener = (request, response) => {
     requests.push(`${request.method} ${request.url}`);
     traceparents.push(request.headers['traceparent']?.toString());
     const path = (request.url ?? '').split('?')[0] ?? '';
     if (path === options.silentOn) return;
+    const page = options.pages?.[path];
+    if (page !== undefined) return void response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(page));
     const { user } = options;
     const isUser = user !== undefined && request.headers.authorization === `Bearer ${user.token}`;
     const { status, body } = isUser
@@ -93,12 +100,13 @@ export async function startTinyNode(options: TinyNodeOptions = {}): Promise<Tiny
     });
     const shown = body === OPEN['/'] ? { ...ROOT, rotations: options.rotations ?? [] } : body;
     response.end(JSON.stringify(options.models === false && body === LISTING ? { data: 'none' } : shown));
-  });
+  };
+  const server = options.tls === undefined ? createServer(respond) : createTlsServer(options.tls, respond);
   await new Promise<void>((resolve) => server.listen(0, options.address ?? '127.0.0.1', resolve));
   const address: AddressInfo | string | null = server.address();
   if (address === null || typeof address === 'string') throw new Error('the server has no port');
   return {
-    url: `http://${options.address ?? '127.0.0.1'}:${address.port}`,
+    url: `${options.tls === undefined ? 'http' : 'https'}://${options.address ?? '127.0.0.1'}:${address.port}`,
     requests,
     traceparents,
     async [Symbol.asyncDispose]() {

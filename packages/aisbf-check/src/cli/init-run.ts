@@ -4,12 +4,13 @@ import { terminalText } from '../report/terminal-text.js';
 import { doctor } from './doctor-run.js';
 import { UsageError } from './exit-codes.js';
 import { type InitAnswers, variablesOf } from './init/answers.js';
+import { readCaFiles, withCaFile } from './init/ca-files.js';
 import { Cancelled } from './init/dialog.js';
 import { problemOf } from './init/draft-cluster.js';
 import { answersFromEnv } from './init/from-env.js';
 import { answersFromLook, type Say } from './init/from-look.js';
 import { demandNoFromOptions, type FromOptions, givenBy } from './init/given.js';
-import { lookAt } from './init/look.js';
+import { type LookOptions, lookAt } from './init/look.js';
 import { demandWritable, dropPartial, keepPartial, partialPath, readPartial, writeClusterFile } from './init/write-file.js';
 import { suitePath, writeSuite } from './init/write-suite.js';
 import { onInterrupt } from './interrupt.js';
@@ -19,6 +20,7 @@ import { shortPath } from './short-path.js';
 export interface InitOptions extends FromOptions {
   readonly fromEnv?: true;
   readonly proxy?: string;
+  readonly ca?: readonly string[];
   readonly force?: true;
   readonly suite?: true;
 }
@@ -33,8 +35,7 @@ const isSetIn =
 
 /** Asks a person in a terminal; what was entered outlives whatever ends it. @returns nothing where the person ended it */
 async function askPerson(
-  path: string,
-  proxied: Pick<InitAnswers, 'proxy'>,
+  { file: path, caFiles, ...proxied }: LookOptions,
   io: Io,
   finish: (answers: InitAnswers) => Promise<void>,
 ): Promise<InitAnswers | undefined> {
@@ -62,9 +63,9 @@ async function askPerson(
     const asking = {
       dialog,
       ...(earlier === undefined ? {} : { earlier }),
-      look: lookAt(io.env, controller.signal, proxied.proxy),
+      look: lookAt(io.env, controller.signal, { file: path, caFiles, ...proxied }),
       isSet: isSetIn(io.env),
-      problemOf: (answers: InitAnswers) => problemOf(answers, io.env),
+      problemOf: (answers: InitAnswers) => problemOf(answers, io.env, path),
     };
     const told = await journey(asking, (now) => {
       kept = { ...now, ...proxied };
@@ -88,11 +89,11 @@ async function askPerson(
 }
 
 /** Looks at the cluster that the command line names. */
-async function look(options: InitOptions, from: readonly string[], proxied: Pick<InitAnswers, 'proxy'>, io: Io): Promise<InitAnswers> {
+async function look(options: InitOptions, from: readonly string[], looking: LookOptions, io: Io): Promise<InitAnswers> {
   const given = givenBy(options, from, io.env);
   using interrupt = onInterrupt(io.stderr);
   const say: Say = (kind, text) => void io.stderr.write(terminalText(`${MARK[kind]} ${kind === 'left-out' ? 'skipped: ' : ''}${text}\n`));
-  return answersFromLook(given, lookAt(io.env, interrupt.signal, proxied.proxy), say);
+  return answersFromLook(given, lookAt(io.env, interrupt.signal, looking), say);
 }
 
 /** The command to run next on that file. */
@@ -121,16 +122,17 @@ function proxiedBy({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
   return { proxy };
 }
 
-async function answersFor(options: InitOptions, proxied: Pick<InitAnswers, 'proxy'>, io: Io): Promise<InitAnswers> {
-  const answers = options.fromEnv ? answersFromEnv(io.env) : await look(options, options.from ?? [], proxied, io);
-  return { ...answers, ...proxied };
+async function answersFor(options: InitOptions, looking: LookOptions, io: Io): Promise<InitAnswers> {
+  const { caFiles, proxy } = looking;
+  const answers = options.fromEnv ? withCaFile(answersFromEnv(io.env), caFiles) : await look(options, options.from ?? [], looking, io);
+  return proxy === undefined ? answers : { ...answers, proxy };
 }
 
 /** Writes a cluster file that loads; what is there is kept, unless forced. But for `--from-env` it ends as `doctor` does on that file. */
 export async function init(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;
-  const proxied = proxiedBy(options, io);
+  const looking = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxiedBy(options, io) };
   await demandWritable(path, force, io);
   if (options.suite) await demandWritable(suitePath(path), force, io);
   const write = async (answers: InitAnswers): Promise<void> => {
@@ -139,10 +141,10 @@ export async function init(file: string, options: InitOptions, io: Io): Promise<
   };
   if (!options.fromEnv && options.from === undefined) {
     demandNoFromOptions(options);
-    const answers = await askPerson(path, proxied, io, write);
+    const answers = await askPerson(looking, io, write);
     return answers === undefined ? undefined : examine(path, file, answers, io);
   }
-  const answers = await answersFor(options, proxied, io);
+  const answers = await answersFor(options, looking, io);
   await write(answers);
   if (!options.fromEnv) return examine(path, file, answers, io);
   sayWritten(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);

@@ -13,9 +13,19 @@ export interface InitAnswers {
   readonly redis?: { readonly url: string; readonly cachePrefix?: string; readonly responsePrefix?: string };
   /** As the cluster file is to declare it: `env`, or an address in which a password is a `${NAME}`. */
   readonly proxy?: string;
+  /** TLS settings of the nodes and the balancer, by address. */
+  readonly tls?: Readonly<Record<string, TlsAnswer>>;
   /** Models that the apps really call. */
   readonly routes: readonly string[];
 }
+
+export interface TlsAnswer {
+  /** The path as the cluster file names it. */
+  readonly ca?: string;
+  readonly serverName?: string;
+}
+
+export const isHttps = (url: string): boolean => /^https:/i.test(url);
 
 export interface UserAnswer {
   readonly username: string;

@@ -11,8 +11,14 @@ function section(comment: string, lines: readonly string[], example: readonly st
   return [...comment.split('\n').map((line) => `# ${line}`), ...body].join('\n');
 }
 
-const nodeLine = ({ id, url, upstream }: NodeAnswer): string =>
-  `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`} }`;
+/** The `tls` key of an address with a comma before it, or nothing. */
+function tlsKey({ tls }: InitAnswers, url: string): string {
+  const settings = Object.entries(tls?.[url] ?? {}).map(([key, value]) => `${key}: ${quoted(value)}`);
+  return settings.length === 0 ? '' : `, tls: { ${settings.join(', ')} }`;
+}
+
+const nodeLine = ({ id, url, upstream }: NodeAnswer, answers: InitAnswers): string =>
+  `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`}${tlsKey(answers, url)} }`;
 
 function userLine({ username, token, role, dedicated }: UserAnswer): string {
   const more = `${role === undefined ? '' : `role: ${role}, `}${dedicated ? 'harness: true, ' : ''}`;
@@ -67,13 +73,13 @@ export function clusterText(answers: InitAnswers, schema: string): string {
     `name: ${quoted(answers.name)}`,
     section(
       'The load balancer. upstreamHeader: its response header that names the node; nodes[].upstream: what it calls a node there, if neither id nor host:port.',
-      entry === undefined ? [] : [`entry: { url: ${quoted(entry.url)}${header} }`],
+      entry === undefined ? [] : [`entry: { url: ${quoted(entry.url)}${header}${tlsKey(answers, entry.url)} }`],
       ['entry: { url: "https://ai.example", upstreamHeader: x-upstream }'],
     ),
     [
       '# Each node by an address of its own, past the balancer. One in repair: drain: { reason: new disk, expires: 2030-01-31 }',
       'nodes:',
-      ...answers.nodes.map(nodeLine),
+      ...answers.nodes.map((node) => nodeLine(node, answers)),
     ].join('\n'),
     ...(answers.proxy === undefined
       ? []

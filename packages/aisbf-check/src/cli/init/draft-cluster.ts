@@ -24,19 +24,23 @@ function withStandIns(env: Io['env'], { mysql, redis }: InitAnswers): Io['env'] 
  * The cluster that a text declares, whatever variables are set.
  * @throws {ClusterFileError} what any command would say of it
  */
-export const clusterOf = (text: string, answers: InitAnswers, env: Io['env'], file = 'aisbf-check.yaml'): Cluster =>
+export const clusterOf = (text: string, answers: InitAnswers, env: Io['env'], file: string): Cluster =>
   parseCluster(text, { file, env: withStandIns(env, answers), readFile: readTokenText });
 
-/** A cluster of these answers, to send requests to. @throws {ClusterFileError} */
-export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, 'nodes'>, env: Io['env']): Cluster => {
+/**
+ * A cluster of these answers, to send requests to.
+ * @param file the cluster file that will be written: errors name it, and relative paths start from its folder
+ * @throws {ClusterFileError}
+ */
+export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, 'nodes'>, env: Io['env'], file: string): Cluster => {
   const whole: InitAnswers = { name: 'init', routes: [], ...answers };
-  return clusterOf(clusterText(whole, ''), whole, env);
+  return clusterOf(clusterText(whole, ''), whole, env, file);
 };
 
 /** The first thing that any command would say of a file with these answers; undefined: nothing. */
-export function problemOf(answers: InitAnswers, env: Io['env']): string | undefined {
+export function problemOf(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
   try {
-    clusterOf(clusterText(answers, ''), answers, env);
+    clusterOf(clusterText(answers, ''), answers, env, file);
     return undefined;
   } catch (error) {
     if (error instanceof ClusterFileError) return error.problems[0]?.message ?? error.message;

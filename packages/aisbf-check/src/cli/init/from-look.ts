@@ -84,6 +84,10 @@ async function globalToken({ given, look, say, urls }: At): Promise<readonly Tok
     say('left-out', 'global token: no variable was named. Add --token-env NAME.');
     return [];
   }
+  if (urls.length === 0) {
+    say('left-out', `global token $${given.globalToken}: no node could be reached to try it.`);
+    return [];
+  }
   const sights = await look.globalToken(given.globalToken, urls);
   say(sights.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${given.globalToken}`, sights));
   return sights;
@@ -106,7 +110,7 @@ async function listings(at: At, user: UserAnswer, url: string): Promise<UserSigh
   );
   if (sight.problem !== undefined) say('bad', `routes of ${user.username}: ${sight.problem}`);
   else say('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${sight.routes.join(', ') || 'none'}`);
-  return { routes: sight.routes, ...(role === undefined ? {} : { role }) };
+  return { routes: sight.routes, emptyRoutes: sight.emptyRoutes ?? [], ...(role === undefined ? {} : { role }) };
 }
 
 async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly sight?: UserSight }> {
@@ -117,6 +121,10 @@ async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly si
       'user: none was named. Only the token of a user shows which database a node uses: add --user NAME --user-token-env NAME.',
     );
     return {};
+  }
+  if (urls.length === 0) {
+    say('left-out', `token of ${given.user.username} $${given.user.token}: no node could be reached to try it.`);
+    return { answer: given.user };
   }
   const sights = await look.userToken(given.user, urls);
   say(sights.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`token of ${given.user.username} $${given.user.token}`, sights));
@@ -150,17 +158,24 @@ async function redis({ given, look, say }: At): Promise<InitAnswers['redis']> {
 }
 
 function routes(
-  { say, nodes }: At,
+  { given, say, nodes }: At,
   tokens: readonly TokenSight[],
   token: string | undefined,
   one: Awaited<ReturnType<typeof user>>,
 ): readonly string[] {
   const good = nodes.filter(({ problem }) => problem === undefined);
   const all = proposeRoutes(good, tokens, one.sight);
+  const empty = all.flatMap(({ model, isEmpty }) => (isEmpty ? model : []));
+  if (given.routes !== undefined) {
+    for (const model of given.routes.filter((named) => empty.includes(named)))
+      say('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
+    return given.routes;
+  }
   const callable = all.filter(({ kind }) => isCallable(kind, token, one.answer));
   const chosen = routesToWrite(callable);
   if (chosen.length > 0) say('good', `routes: ${chosen.join(', ')}`);
-  const left = callable.filter(({ model }) => !chosen.includes(model));
+  if (empty.length > 0) say('left-out', `routes without members: ${empty.join(', ')}.`);
+  const left = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
   if (left.length > 0)
     say(
       'left-out',
@@ -194,6 +209,7 @@ export async function answersFromLook(given: Given, look: Look, say: Say): Promi
     ...(one.answer === undefined ? {} : { user: one.answer }),
     ...(given.mysql === undefined ? {} : { mysql: given.mysql }),
     ...(cache === undefined ? {} : { redis: cache }),
-    routes: given.routes ?? routes(at, tokens, given.globalToken, one),
+    tls: look.tls,
+    routes: routes(at, tokens, given.globalToken, one),
   };
 }

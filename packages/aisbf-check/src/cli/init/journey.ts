@@ -79,11 +79,11 @@ async function askForRoutes(
     return wordsIn(await dialog.text({ message, example: 'autoselect:chat-default', check }));
   }
   const sure = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
-  const options = proposals.map(({ model, kind, nodes }) => ({
-    value: model,
-    label: model,
-    ...(kind === 'own' || nodes === listing ? {} : { hint: `only on ${nodes} of ${count(listing, 'node')}` }),
-  }));
+  const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
+    const partial = kind === 'own' || nodes === listing ? undefined : `only on ${nodes} of ${count(listing, 'node')}`;
+    const hint = isEmpty ? 'has no members' : partial;
+    return { value: model, label: model, ...(hint === undefined ? {} : { hint }) };
+  });
   return dialog.pick({ message: 'Routes that your apps call', options, initial: routesToWrite(sure) });
 }
 
@@ -95,7 +95,7 @@ export async function journey(asking: Asking, kept: (answers: InitAnswers) => vo
   const { dialog } = asking;
   let answers: InitAnswers = { name: asking.earlier?.name ?? 'aisbf', nodes: [], routes: [] };
   const keep = (more: Partial<InitAnswers>): void => {
-    answers = { ...answers, ...more };
+    answers = { ...answers, ...more, tls: asking.look.tls };
     kept(answers);
   };
   const nodes = await askForNodes(asking, (written) =>

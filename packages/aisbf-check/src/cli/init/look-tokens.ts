@@ -5,6 +5,7 @@ import { refusalOf } from '../../contracts/refusals.js';
 import type { Refusal } from '../../model/refusal.js';
 import type { UserAnswer } from './answers.js';
 import type { Get, Got } from './get.js';
+import { readEmptyRoutes } from './look-routes.js';
 import type { TokenSight, UserSight } from './sights.js';
 
 const WORDS: Readonly<Partial<Record<Refusal, string>>> = {
@@ -27,7 +28,11 @@ export async function lookAtToken(get: Get, id: string, url: string): Promise<To
   const bearer = { kind: 'identity', id: 'ops' } as const;
   const listed = await get({ kind: 'node', id }, '/v1/models', bearer);
   if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: whyNot(listed), models: [] };
-  return { url, accepted: true, models: modelIdsOf(listed.answer.json) };
+  const emptyRoutes = await readEmptyRoutes(async (path) => {
+    const got = await get({ kind: 'node', id }, path, bearer);
+    return got.ok ? got.answer.json : undefined;
+  });
+  return { url, accepted: true, models: modelIdsOf(listed.answer.json), emptyRoutes };
 }
 
 /** Whether a node lets a user in, by a path that names no listing: nothing is read, nothing frozen. */
@@ -38,11 +43,15 @@ export async function lookAtUserToken(get: Get, id: string, url: string, { usern
   return isIn ? { url, accepted: true, models: [] } : { url, accepted: false, why: whyNot(got), models: [] };
 }
 
-const entries = z.record(z.string(), z.looseObject({ source: z.string().optional().catch(undefined) }));
+const members = z.array(z.unknown()).optional().catch(undefined);
+const entries = z.record(
+  z.string(),
+  z.looseObject({ source: z.string().optional().catch(undefined), providers: members, available_models: members }),
+);
 const KINDS = [
-  ['providers', 'user-provider'],
-  ['rotations', 'user-rotation'],
-  ['autoselects', 'user-autoselect'],
+  ['providers', 'provider'],
+  ['rotations', 'rotation'],
+  ['autoselects', 'autoselect'],
 ] as const;
 
 /** Below the path of a user's chats. */
@@ -51,16 +60,19 @@ const listingPath = (username: string, listing: string): string => chatPath(user
 /** What a user has, of one node, and whether the node shows that user what is global too: only to the role admin (docs/internals/aisbf 1.4). */
 export async function lookAtListings(get: Get, id: string, { username }: UserAnswer): Promise<UserSight> {
   const routes: string[] = [];
+  const emptyRoutes: string[] = [];
   let seesGlobal = false;
   for (const [listing, kind] of KINDS) {
     const got = await get({ kind: 'node', id }, listingPath(username, listing), { kind: 'identity', id: username });
     const listed = got.ok ? z.looseObject({ [listing]: entries }).safeParse(got.answer.json).data?.[listing] : undefined;
     const read = entries.safeParse(listed);
     if (!read.success) return { problem: `${listing}: ${whyNot(got)}`, routes };
-    for (const [name, { source }] of Object.entries(read.data)) {
-      if (source === 'global') seesGlobal = true;
-      else routes.push(`${kind}:${name}`);
+    for (const [name, entry] of Object.entries(read.data)) {
+      const model = `${entry.source === 'global' ? '' : 'user-'}${kind}:${name}`;
+      if (entry.source === 'global') seesGlobal = true;
+      else routes.push(model);
+      if ((entry.providers ?? entry.available_models)?.length === 0) emptyRoutes.push(model);
     }
   }
-  return { routes, role: seesGlobal ? 'admin' : 'user' };
+  return { routes, emptyRoutes, role: seesGlobal ? 'admin' : 'user' };
 }

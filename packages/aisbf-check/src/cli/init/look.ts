@@ -1,15 +1,18 @@
 import { resolveName } from '../../probe/http/resolve.js';
 import type { Io } from '../io.js';
-import type { UserAnswer } from './answers.js';
+import { isHttps, type TlsAnswer, type UserAnswer } from './answers.js';
 import { draftCluster } from './draft-cluster.js';
 import { type Get, withGet } from './get.js';
 import { lookAtBalancer, lookAtNode } from './look-public.js';
 import { keysIn } from './look-redis.js';
 import { lookAtListings, lookAtToken, lookAtUserToken } from './look-tokens.js';
 import type { BalancerSight, NodeSight, RedisSight, TokenSight, UserSight } from './sights.js';
+import { findTrust, type Handshake, handshakeWith } from './trust.js';
 
 /** All that `init` sends. What needs a variable is only used where that is set. */
 export interface Look {
+  /** The TLS settings that `nodes` and `balancer` have found so far, by address. */
+  readonly tls: Readonly<Record<string, TlsAnswer>>;
   nodes(urls: readonly string[]): Promise<readonly NodeSight[]>;
   balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerSight[]>;
   /** Each node's response to a global token, with the models that it lists to it. */
@@ -30,28 +33,56 @@ async function addressesOf(url: string): Promise<readonly string[]> {
   return addresses.map((address) => (address.includes(':') ? `[${address}]:${ending}` : `${address}:${ending}`));
 }
 
-/** Looks at a real cluster, with the values of variables that `env` has. @param proxy as the file will declare it; left out: none */
-export function lookAt(env: Io['env'], signal: AbortSignal, proxy?: string): Look {
-  const draft = (answers: Parameters<typeof draftCluster>[0]) =>
-    draftCluster({ ...answers, ...(proxy === undefined ? {} : { proxy }) }, env);
-  const toEach = <T>(
+export interface LookOptions {
+  /** The path of the cluster file that will be written. */
+  readonly file: string;
+  /** The proxy as that file will declare it. */
+  readonly proxy?: string;
+  /** The files of `--ca`, as that file will name them. */
+  readonly caFiles: readonly string[];
+}
+
+type Draft = Parameters<typeof draftCluster>[0];
+
+/** Looks at a real cluster, with the values of variables that `env` has. */
+export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: LookOptions): Look {
+  const tls: Record<string, TlsAnswer> = {};
+  const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...(proxy === undefined ? {} : { proxy }) }, env, file);
+  /** Finds the TLS settings for all later requests to an address. Returns why its certificate is not accepted, if it is not. */
+  const establishTrust = async (url: string): Promise<string | undefined> => {
+    if (!isHttps(url)) return undefined;
+    const handshake: Handshake = (settings) => handshakeWith(draft({ nodes: numbered([url]), tls: { [url]: settings } }), signal);
+    const trust = await findTrust(handshake, caFiles);
+    if (trust.tls !== undefined) tls[url] = trust.tls;
+    return trust.problem;
+  };
+  const toEach = async <T>(
     urls: readonly string[],
-    more: Omit<Parameters<typeof draftCluster>[0], 'nodes'>,
+    more: Omit<Draft, 'nodes'>,
     each: (get: Get, id: string, url: string) => Promise<T>,
   ): Promise<readonly T[]> => {
+    if (urls.length === 0) return [];
     const nodes = numbered(urls);
     return withGet(draft({ nodes, ...more }), signal, (get) => Promise.all(nodes.map(({ id, url }) => each(get, id, url))));
   };
   return {
-    nodes: (urls) => toEach(urls, {}, async (get, id, url) => lookAtNode(get, id, url, await addressesOf(url))),
-    balancer: (url, nodes) =>
-      withGet(draft({ nodes: numbered(nodes), entry: { url } }), signal, (get) => lookAtBalancer(get, nodes.length)),
+    tls,
+    nodes: async (urls) => {
+      const problems = await Promise.all(urls.map(establishTrust));
+      const sights = await toEach(urls, {}, async (get, id, url) => lookAtNode(get, id, url, await addressesOf(url)));
+      return sights.map((sight, index) => (problems[index] === undefined ? sight : { ...sight, problem: problems[index] }));
+    },
+    balancer: async (url, nodes) => {
+      const problem = await establishTrust(url);
+      if (problem !== undefined) return [{ headers: {}, problem }];
+      return withGet(draft({ nodes: numbered(nodes), entry: { url } }), signal, (get) => lookAtBalancer(get, nodes.length));
+    },
     globalToken: (globalToken, urls) => toEach(urls, { globalToken }, lookAtToken),
     userToken: (user, urls) => toEach(urls, { user }, (get, id, url) => lookAtUserToken(get, id, url, user)),
     listings: async (user, url) => {
       const [sight] = await toEach([url], { user }, (get, id) => lookAtListings(get, id, user));
       return sight ?? { problem: 'it was not sent', routes: [] };
     },
-    redisKeys: (variable) => keysIn(draftCluster({ nodes: numbered(['http://node.invalid']), redis: { url: variable } }, env)),
+    redisKeys: (variable) => keysIn(draftCluster({ nodes: numbered(['http://node.invalid']), redis: { url: variable } }, env, file)),
   };
 }

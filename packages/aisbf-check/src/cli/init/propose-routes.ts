@@ -7,6 +7,8 @@ export interface RouteProposal {
   readonly kind: 'autoselect' | 'rotation' | 'model' | 'own';
   /** How many of the nodes that list anything list it. */
   readonly nodes: number;
+  /** True for a rotation or autoselect that has no members on any node that showed them. */
+  readonly isEmpty?: true;
 }
 
 const LISTED_AS = /^(autoselect|rotation)\//;
@@ -21,6 +23,16 @@ function modelsOf(node: NodeSight, token: TokenSight | undefined): readonly [str
   ];
 }
 
+/** A route with members on some node is no leftover: the nodes differ, and a run should report that. */
+function isEmptyEverywhere(model: string, nodes: readonly NodeSight[], tokens: readonly TokenSight[], user?: UserSight): boolean {
+  const verdicts = nodes.flatMap((node) => {
+    const token = tokens.find(({ url }) => url === node.url);
+    const isListed = modelsOf(node, token).some(([listed]) => listed === model);
+    return isListed ? (token?.emptyRoutes?.includes(model) ?? []) : [];
+  });
+  return verdicts.length > 0 ? verdicts.every(Boolean) : user?.emptyRoutes?.includes(model) === true;
+}
+
 const ORDER = { autoselect: 0, rotation: 1, own: 2, model: 3 } as const;
 
 /** All that the nodes list, autoselects first, with the number of nodes that list it. */
@@ -31,16 +43,20 @@ export function proposeRoutes(nodes: readonly NodeSight[], tokens: readonly Toke
     for (const [model, kind] of modelsOf(node, token)) counted.set(model, { model, kind, nodes: (counted.get(model)?.nodes ?? 0) + 1 });
   }
   for (const model of user?.routes ?? []) counted.set(model, { model, kind: 'own', nodes: 1 });
-  return [...counted.values()].sort((a, b) => ORDER[a.kind] - ORDER[b.kind] || a.model.localeCompare(b.model));
+  const isEmpty = (model: string): boolean => isEmptyEverywhere(model, nodes, tokens, user);
+  return [...counted.values()]
+    .map((proposal): RouteProposal => (isEmpty(proposal.model) ? { ...proposal, isEmpty: true } : proposal))
+    .sort((a, b) => ORDER[a.kind] - ORDER[b.kind] || a.model.localeCompare(b.model));
 }
 
 /** Most routes that are written without anybody having chosen them. */
 const MAX = 12;
 
-/** Routes to write where nobody chooses: autoselects and rotations, which apps call, then the user's own; models only where there is nothing else. */
+/** Routes to write where nobody chooses: autoselects and rotations, which apps call, then the user's own; models only where there is nothing else. Empty routes are left out. */
 export function routesToWrite(proposals: readonly RouteProposal[]): readonly string[] {
-  const named = proposals.filter(({ kind }) => kind !== 'model');
-  return (named.length > 0 ? named : proposals).slice(0, MAX).map(({ model }) => model);
+  const usable = proposals.filter(({ isEmpty }) => !isEmpty);
+  const named = usable.filter(({ kind }) => kind !== 'model');
+  return (named.length > 0 ? named : usable).slice(0, MAX).map(({ model }) => model);
 }
 
 /** Whether anybody is known to be able to call it: what is global needs a global token, or a user of role admin. */

@@ -31,12 +31,16 @@ export interface TokenSight {
   readonly why?: string;
   /** Models that it lists, to a global token only. */
   readonly models: readonly string[];
+  /** Rotations and autoselects without members, as models. Only a global token shows them. */
+  readonly emptyRoutes?: readonly string[];
 }
 
 /** A user's own routes and role, as one node lists them. */
 export interface UserSight {
   readonly problem?: string;
   readonly routes: readonly string[];
+  /** The rotations and autoselects without members among all that the user sees, as models. */
+  readonly emptyRoutes?: readonly string[];
   readonly role?: 'user' | 'admin';
 }
 

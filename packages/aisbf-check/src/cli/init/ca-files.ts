@@ -1,0 +1,41 @@
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
+import { UsageError } from '../exit-codes.js';
+import { type InitAnswers, isHttps } from './answers.js';
+
+async function demandCertificate(file: string, cwd: string): Promise<void> {
+  if (/\.ya?ml$/.test(file))
+    throw new UsageError(
+      `Failed to read --ca: ${file} is no certificate. Please name the cluster file first: aisbf-check init ${file} --ca FILE...`,
+    );
+  const text = await readConfigurationText(resolve(cwd, file)).catch((cause: unknown) => {
+    throw new UsageError(`Failed to read --ca ${file}: ${whyUnreadable(cause)}. Please name a readable file.`, { cause });
+  });
+  if (!/-----BEGIN (TRUSTED )?CERTIFICATE-----/.test(text))
+    throw new UsageError(
+      `Failed to read --ca ${file}: it holds no certificate in PEM format. Please name one that does, such as cert.pem.`,
+    );
+}
+
+/**
+ * The files of `--ca` as the cluster file will name them: a relative path starts from its folder.
+ * @throws {UsageError} if a file holds no certificate
+ */
+export async function readCaFiles(files: readonly string[], clusterFile: string, cwd: string): Promise<readonly string[]> {
+  for (const file of files) await demandCertificate(file, cwd);
+  return files.map((file) => (isAbsolute(file) ? file : relative(dirname(clusterFile), resolve(cwd, file)).split(sep).join('/')));
+}
+
+/**
+ * Gives every https address the one file of `--ca`, for `--from-env`, which makes no handshake.
+ * @throws {UsageError} if there are several files
+ */
+export function withCaFile(answers: InitAnswers, [ca, ...more]: readonly string[]): InitAnswers {
+  if (more.length > 0)
+    throw new UsageError(
+      'Failed to read --ca: --from-env sends nothing, so it cannot tell which file fits which node. Please give one file, or use --from.',
+    );
+  if (ca === undefined) return answers;
+  const urls = [...answers.nodes, ...(answers.entry === undefined ? [] : [answers.entry])].map(({ url }) => url);
+  return { ...answers, tls: Object.fromEntries(urls.filter(isHttps).map((url) => [url, { ca }])) };
+}

@@ -1,0 +1,66 @@
+import { isIP } from 'node:net';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Certificate, TlsResponse } from '../../model/observation.js';
+import { TlsProbe } from '../../probe/http/tls-probe.js';
+import type { TlsAnswer } from './answers.js';
+
+/** How `init` connects to one https address. */
+export interface Trust {
+  /** The settings for the cluster file. Undefined if the address needs none, or none helps. */
+  readonly tls?: TlsAnswer;
+  /** Why its certificate is still not accepted, and what to do. */
+  readonly problem?: string;
+}
+
+/** Returns the certificate that the address shows to a client with these settings, or undefined if there is no handshake. */
+export type Handshake = (tls: TlsAnswer) => Promise<TlsResponse | undefined>;
+
+/** Makes a handshake with the only node of a cluster. Nothing is sent over the connection. */
+export async function handshakeWith(cluster: Cluster, signal: AbortSignal): Promise<TlsResponse | undefined> {
+  const to = { kind: 'node', id: cluster.nodes[0]?.id ?? '' } as const;
+  const outcome = await new TlsProbe(cluster).send({ kind: 'tls', key: 'certificate', effect: 'read', factors: {}, to }, signal);
+  return outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer : undefined;
+}
+
+const isSelfSigned = ({ subject, issuer }: Certificate): boolean => subject === issuer;
+
+/** A name that the certificate is valid for; it may begin with a wildcard. */
+function validName({ altNames, subject }: Certificate): string | undefined {
+  const names = altNames.flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? []);
+  return names.find((candidate) => isIP(candidate) === 0) ?? names[0] ?? /(?:^|, )CN=([^,]+)/.exec(subject)?.[1];
+}
+
+/** The settings for a certificate whose chain is trusted. */
+function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsResponse): Trust {
+  const [certificate] = chain;
+  const settings = tls.ca === undefined ? {} : { tls };
+  const name = certificate && validName(certificate);
+  if (wrongName === undefined || certificate === undefined || name === undefined) return settings;
+  // A trusted self-signed certificate identifies its server by itself. An authority signs for many servers, so there only the name does.
+  if (chain.length === 1 && isSelfSigned(certificate)) return { tls: { ...tls, serverName: name.replace(/^\*/, 'node') } };
+  const advice = `Please use that name in the address or, if this is the right server, add serverName: ${name} to its tls in the file.`;
+  return { ...settings, problem: `its certificate is for ${name}, not for ${serverName}. ${advice}` };
+}
+
+function whyUntrusted({ chain: [certificate], untrusted }: TlsResponse, hasCaFiles: boolean): string {
+  const again = 'and run init again with --force';
+  if (untrusted === 'CERT_HAS_EXPIRED') return `its certificate has expired. Please have it replaced, ${again}.`;
+  if (certificate !== undefined && isSelfSigned(certificate)) {
+    const why = hasCaFiles ? 'no file of --ca makes its self-signed certificate trusted' : 'its certificate is self-signed';
+    return `${why}. Please copy it from the server (AISBF keeps it in ~/.aisbf/ssl/cert.pem), ${again} --ca FILE..., one file for each certificate.`;
+  }
+  return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${again} --ca FILE.`;
+}
+
+/** Finds the settings with which an address is trusted: the first of the files that fits, else the authorities of this machine. */
+export async function findTrust(handshake: Handshake, caFiles: readonly string[]): Promise<Trust> {
+  let response: TlsResponse | undefined;
+  for (const tls of [...caFiles.map((ca) => ({ ca })), {}]) {
+    response = await handshake(tls);
+    if (response === undefined) break;
+    if (response.untrusted === undefined) return withServerName(tls, response);
+  }
+  if (response !== undefined) return { problem: whyUntrusted(response, caFiles.length > 0) };
+  // A server that is down cannot show which file fits it, so only a single file is assumed to.
+  return caFiles.length === 1 && caFiles[0] !== undefined ? { tls: { ca: caFiles[0] } } : {};
+}
