@@ -8,6 +8,7 @@ import { attempt, type Judging } from '../core/judging.js';
 import { allowed } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
 import { hasPrefixes, judgeDeclared } from './declared.js';
+import { redisWithDefaultPrefix } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { judgeNeighbour } from './neighbour.js';
 import { strayReaderCost } from './stray-reader.js';
@@ -46,7 +47,8 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   worstCase(testCase, ctx) {
     if (testCase.part === 'strays') {
       const { requests, completions } = strayReaderCost(ctx);
-      return { requests: 2 + requests, completions };
+      const sweeps = redisWithDefaultPrefix(ctx) === undefined ? 2 : 4;
+      return { requests: sweeps + requests, completions };
     }
     const neighbour = neighbourOf(ctx, testCase);
     if (neighbour === undefined || !allowed(ctx, 'spends')) return { requests: 0, completions: 0 };

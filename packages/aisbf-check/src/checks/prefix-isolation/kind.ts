@@ -22,5 +22,9 @@ export interface PrefixIsolationKind {
     /** Whether one of them is what the release uses where none is set, and which. */
     readonly isDefault: boolean;
     readonly default: string;
+    /** Neighbours that may share the default response prefix with this cluster. */
+    readonly possibleSharers: readonly string[];
+    /** Cache prefixes of undeclared environments that may share it. */
+    readonly undeclaredSharers: readonly string[];
   };
 }

@@ -1,16 +1,12 @@
-import type { RedisResponse } from '../../model/observation.js';
-import type { RedisRequest } from '../../model/probe-request.js';
 import type { CheckContext, Cost } from '../core/check.js';
-import { attempt, type Judging, observe } from '../core/judging.js';
+import { type Judging, observe } from '../core/judging.js';
 import { allowed, identityOf, probedNodes } from '../core/nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { globLiteral, redisRequest } from '../probes/redis.js';
+import { globLiteral } from '../probes/redis.js';
 import type { Chat } from '../scenarios/identity-chat.js';
-import { toldByRedis } from '../scenarios/redis.js';
+import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
-/** Below its cache prefix, a node reads this key of a provider for every chat (docs/internals/aisbf 5.2). */
-const SWITCH = 'aisbf:provider_manual_disabled:global:';
 /** Redis counts idle time in whole seconds, so a key that was just read may show 1. */
 const RESTED_SECONDS = 2;
 const REST_MS = 3000;
@@ -37,16 +33,11 @@ export function strayReaderCost(ctx: CheckContext): Cost {
   return { requests: 6 * completions, completions };
 }
 
-function* read(op: RedisRequest['op'], nth?: string): Judging<RedisResponse | undefined> {
-  const told = yield* attempt(toldByRedis({ ...redisRequest(op, nth), isOptional: true }));
-  return told.kind === 'value' ? told.value : undefined;
-}
-
 /** Whether a chat through the node ends the key's idle time. Undefined where others keep the key busy, or Redis does not say. */
 function* touches(ctx: CheckContext, chat: Chat, key: string, node: string, nth: string): Judging<boolean | undefined> {
   const to = toNode(node);
   function* idle(when: string): Judging<number | undefined> {
-    return (yield* read({ name: 'idle', key }, `${node} ${nth} ${when}`))?.idleSeconds;
+    return (yield* readOptionally({ name: 'idle', key }, `${node} ${nth} ${when}`))?.idleSeconds;
   }
   let before = yield* idle('before');
   if (before !== undefined && before <= RESTED_SECONDS) {
@@ -66,8 +57,8 @@ export function* strayReader(
 ): Judging<{ readonly faultyNode: string; readonly prefix: string } | undefined> {
   const chat = directChat(ctx);
   if (chat === undefined) return undefined;
-  const name = `${SWITCH}${chat.model.id}`;
-  const keys = (yield* read({ name: 'scan', pattern: `*${globLiteral(name)}` }))?.keys ?? [];
+  const name = `${PROVIDER_SWITCH_KEY}${chat.model.id}`;
+  const keys = (yield* readOptionally({ name: 'scan', pattern: `*${globLiteral(name)}` }))?.keys ?? [];
   const key = keys.find((one) => !declared.some((prefix) => one.startsWith(prefix)));
   if (key === undefined || !keys.includes(`${ctx.cluster.redis?.cachePrefix}${name}`)) return undefined;
   for (const node of candidates(ctx)) {

@@ -6,6 +6,7 @@ import { fail, pass, undeclared, unknown } from '../core/results.js';
 import { redisRequest } from '../probes/redis.js';
 import { toldByRedis } from '../scenarios/redis.js';
 import { prefixesOf } from './declared.js';
+import { findPossibleSharers } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { strayReader } from './stray-reader.js';
 
@@ -54,7 +55,12 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
   const evidence = [last.key];
   if (counts === undefined) return unknown('inconclusive', 'Redis did not list its keys', evidence, { because: 'foreign-answer' });
   const declared = new Set(declaredPrefixes(ctx));
-  const strays = Object.entries(counts).filter(([prefix, count]) => !declared.has(prefix) && count > 0);
+  const inUse = Object.entries(counts).filter(([, count]) => count > 0);
+  const strays = inUse.filter(([prefix]) => !declared.has(prefix));
+  const sharers = yield* findPossibleSharers(
+    ctx,
+    inUse.map(([prefix]) => prefix),
+  );
   if (strays.length > 0) {
     const defaults = strays.flatMap(([prefix]) => defaultOf(ctx, prefix) ?? []);
     const [first] = defaults.toSorted((a, b) => b.length - a.length);
@@ -64,6 +70,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
       prefixes: Object.fromEntries(strays),
       isDefault: first !== undefined,
       ...(first === undefined ? {} : { default: first }),
+      ...sharers,
       ...(yield* strayReader(ctx, [...declared])),
     });
   }
@@ -71,7 +78,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
     const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${ofOthers}`;
-    return undeclared('maxScannedKeys', reason, evidence, { because: 'sweep-truncated' });
+    return undeclared('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
   }
-  return pass(`every key of a node lies under a declared prefix${ofOthers}`, evidence);
+  return pass(`every key of a node lies under a declared prefix${ofOthers}`, evidence, sharers);
 }

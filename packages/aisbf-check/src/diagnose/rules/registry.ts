@@ -5,6 +5,7 @@ import { balancerUpstreams } from './balancer-upstreams.js';
 import { certificates } from './certificates.js';
 import { clientRefused } from './client-refused.js';
 import { credentials } from './credentials.js';
+import { defaultResponsePrefix } from './default-response-prefix.js';
 import { everyChatFails } from './every-chat-fails.js';
 import { inventory } from './inventory.js';
 import { missingRole } from './missing-role.js';
@@ -46,4 +47,5 @@ export const allRules: readonly Rule[] = [
   providerUnavailable,
   rotationMembers,
   providerDisabled,
+  defaultResponsePrefix,
 ];

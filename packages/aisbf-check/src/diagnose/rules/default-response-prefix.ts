@@ -1,0 +1,51 @@
+import { inFull } from '../findings/suspect-names.js';
+import { scanKeys } from '../follow-up.js';
+import { casesOf, failedWith, passed, text, texts } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import type { Rule, RunView } from '../rule.js';
+
+/** True if chats have shown that no node stores its responses under the declared prefix. */
+function areResponsesElsewhere(view: RunView): boolean {
+  const writes = casesOf(view, 'shared-cache').filter(({ cell }) => cell.part === 'write');
+  return !writes.some(passed) && writes.some((write) => failedWith(write, 'key-nowhere', 'key-elsewhere'));
+}
+
+/** True if a chat through the neighbour has shown whether it writes under our prefix. If it does, that is an error with its own finding. */
+const isProbed = (view: RunView, neighbour: string): boolean =>
+  casesOf(view, 'prefix-isolation').some(
+    (testCase) =>
+      testCase.cell.part === neighbour &&
+      (passed(testCase) || failedWith(testCase, 'writes-into-ours') || text(testCase, 'because') === 'nowhere'),
+  );
+
+/** Warns if this cluster has the default response prefix, and another environment in the same Redis may have it too. */
+export const defaultResponsePrefix: Rule = {
+  id: 'default-response-prefix',
+  propose(view) {
+    const sweep = casesOf(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
+    if (sweep === undefined || areResponsesElsewhere(view)) return [];
+    const neighbours = texts(sweep, 'possibleSharers').filter((name) => !isProbed(view, name));
+    const prefixOfOurNode = text(sweep, 'prefix');
+    const undeclared = texts(sweep, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
+    if (neighbours.length + undeclared.length === 0) return [];
+    const prefix = view.ctx.contract.defaultResponsePrefix;
+    const [neighbour = 'NAME'] = neighbours;
+    const hasProbe = view.ctx.cluster.neighbours.some(({ name, probe }) => name === neighbour && probe !== undefined);
+    const id = 'response-prefix-may-be-shared';
+    const values = { prefix, neighbour };
+    const claim = makeClaim('default-response-prefix', {
+      finding: hasProbe ? { id, variant: 'has-probe', values } : { id, values: { ...values, token: `"\${ITS_TOKEN}"` } },
+      suspects: [{ factor: 'setting', level: 'response_cache.redis_key_prefix' }],
+      facts: [
+        `the response prefix of this cluster is the default, ${prefix}; another cache prefix does not change it`,
+        ...(neighbours.length > 0 ? [`no response prefix is declared or seen for ${inFull(neighbours)}`] : []),
+        ...(undeclared.length > 0
+          ? [`keys under ${inFull(undeclared)} show an undeclared environment; no response prefix is seen for it`]
+          : []),
+      ],
+      next: scanKeys(view, `${prefix}*`),
+      explains: [],
+    });
+    return [{ ...claim, standsAlone: true }];
+  },
+};
