@@ -38,7 +38,9 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const counted = population.filter((testCase) => takesPart(testCase, culprits));
   const inside = tally(counted);
   const outside = tally(population.filter((testCase) => !takesPart(testCase, culprits)));
-  if (culprits.length === 0 || inside.of === 0) return { inside, outside, facts };
+  // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
+  const isOutvoting = inside.failed === 0 && outside.failed > 0;
+  if (culprits.length === 0 || inside.of === 0 || isOutvoting) return { inside, outside, facts };
   const counts = countsSentence({ inside, outside }, culprits, countedTests(view, counted, finding));
   return { inside, outside, facts: [counts, ...facts] };
 }

@@ -1,11 +1,22 @@
 import type { Check } from '../core/check.js';
+import { attempt } from '../core/judging.js';
 import { agreementCheck } from '../scenarios/agreement/check.js';
 import { builtInItems } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
+import { readRotationsListedEmpty } from './empty-rotations.js';
 
-export const sameInventory: Check<AgreementKind> = agreementCheck({
+const agreement = agreementCheck({
   id: 'same-inventory',
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
   none: 'the contract lists nothing to compare',
 });
+
+export const sameInventory: Check<AgreementKind> = {
+  ...agreement,
+  *judge(testCase, ctx) {
+    const result = yield* agreement.judge(testCase, ctx);
+    if (testCase.part === 'rotations' && testCase.node !== undefined) yield* attempt(readRotationsListedEmpty(ctx, testCase.node));
+    return result;
+  },
+};

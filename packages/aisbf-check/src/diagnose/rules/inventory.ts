@@ -1,9 +1,11 @@
 import { oncePer } from '../../model/once.js';
+import { configGaps } from '../config-gaps.js';
 import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../consequences.js';
 import { casesOf, directChatsOn, failed, failedWith, isUser, nodesOf, odd, on, passed, text, twins, unique } from '../look.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
 import { openNodes } from '../node-states.js';
 import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
 const items = oncePer((view: RunView): readonly JudgedCase[] => [
   ...casesOf(view, 'same-inventory'),
@@ -31,15 +33,31 @@ const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(case
 
 const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
 
-function aboutNode(view: RunView, node: string, red: readonly JudgedCase[], more: readonly JudgedCase[]): Claim {
-  const version = red.some(isVersion);
-  const missing = lacks(view, node);
-  const providersDiffer = red.some((testCase) => testCase.cell.part === 'providers');
+/** What fails or is skipped because the files of a node differ in these comparisons. */
+function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
+  const lacksRoutes = lacks(view, node).length > 0;
+  const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
   const cache = providersDiffer
     ? casesOf(view, 'shared-cache').filter(
         (testCase) => (testCase.cell.node === node && failed(testCase)) || text(testCase, 'because') === 'endpoint-differs',
       )
     : [];
+  return [
+    ...on(view, node).filter(
+      (testCase) =>
+        unlisted(testCase) ||
+        failedWith(testCase, 'empty') ||
+        ((lacksRoutes || testCase.cell.check === 'shared-cache') && isBlocked(testCase)),
+    ),
+    ...readsFrom(view, [node]),
+    ...cache,
+    ...throughBalancer(view, node, unlisted),
+  ];
+}
+
+function aboutNode(view: RunView, node: string, red: readonly JudgedCase[], more: readonly JudgedCase[]): Claim {
+  const version = red.some(isVersion);
+  const missing = lacks(view, node);
   return makeClaim('inventory', {
     finding: { id: version ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: [nodeSuspect(node)],
@@ -49,21 +67,25 @@ function aboutNode(view: RunView, node: string, red: readonly JudgedCase[], more
         ? [`it alone does not know: ${unique(missing.flatMap((testCase) => testCase.cell.route ?? [])).join(', ')}`]
         : []),
     ],
-    explains: [
-      ...red,
-      ...more,
-      ...on(view, node).filter(
-        (testCase) =>
-          unlisted(testCase) ||
-          failedWith(testCase, 'empty') ||
-          ((missing.length > 0 || testCase.cell.check === 'shared-cache') && isBlocked(testCase)),
-      ),
-      ...readsFrom(view, [node]),
-      ...casesOf(view, 'node-models').filter((testCase) => testCase.cell.node === node && failedWith(testCase, 'empty', 'differs')),
-      ...cache,
-      ...throughBalancer(view, node, unlisted),
-      ...responsesFallTo(view, [node]),
-    ],
+    explains: [...red, ...more, ...effectsOfDrift(view, node, red), ...responsesFallTo(view, [node])],
+  });
+}
+
+/** One claim for each set of nodes that lack what declared routes need. A node with another version has its own finding, which says more. */
+function aboutGaps(view: RunView, red: readonly JudgedCase[]): readonly Claim[] {
+  const versions = red.filter(isVersion);
+  const differences = red.filter((testCase) => !isVersion(testCase) && apart(testCase));
+  const gaps = configGaps(view).filter(({ lacking }) => !versions.some(({ cell }) => lacking.includes(cell.node ?? '')));
+  return gaps.map((gap) => {
+    const ofGap = differencesOf(gap, differences);
+    const otherRoutes = gaps.flatMap(({ routes }) => routes).filter((route) => !gap.routes.includes(route));
+    const effects = [...gap.lacking.flatMap((node) => effectsOfDrift(view, node, ofGap)), ...responsesFallTo(view, gap.lacking)];
+    return configGapClaim(
+      view,
+      gap,
+      ofGap,
+      effects.filter(({ cell }) => !otherRoutes.includes(cell.route ?? '')),
+    );
   });
 }
 
@@ -101,14 +123,17 @@ function notAsDeclared(view: RunView): readonly Claim[] {
   });
 }
 
-/** Nodes whose listings or version differ from the others', and those that alone do not know a route. */
+/** Nodes whose listings or version differ from the others', and those that lack what a declared route needs. */
 export const inventory: Rule = {
   id: 'inventory',
   propose(view) {
-    const red = items(view).filter((testCase) => failed(testCase) && (apart(testCase) || failedWith(testCase, 'not-as-declared')));
+    const differing = items(view).filter((testCase) => apart(testCase) || failedWith(testCase, 'not-as-declared'));
+    const gaps = aboutGaps(view, differing);
+    const ofGaps = new Set(gaps.flatMap(({ explains }) => explains));
+    const red = differing.filter(({ id }) => !ofGaps.has(id));
     const open = red.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
     const declaredSo = asDeclared(view, red);
-    const anchored = nodesOf(view).filter((node) => lacks(view, node).length > 0);
+    const anchored = nodesOf(view).filter((node) => lacks(view, node).some(({ id }) => !ofGaps.has(id)));
     const single = nodesOf(view).flatMap((node) => {
       const own = red.filter(
         (testCase) => testCase.cell.node === node && !open.includes(testCase) && !declaredSo.includes(testCase) && hasPeer(view, testCase),
@@ -119,7 +144,7 @@ export const inventory: Rule = {
       const named = own.some(otherThanDeclared) ? [...open.filter(isVersion), ...declaredSo] : [];
       return [aboutNode(view, node, own, settled ? open.filter(odd) : named)];
     });
-    return [...single, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
+    return [...gaps, ...single, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
   },
 };
 

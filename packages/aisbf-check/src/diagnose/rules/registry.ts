@@ -6,6 +6,7 @@ import { certificates } from './certificates.js';
 import { clientRefused } from './client-refused.js';
 import { credentials } from './credentials.js';
 import { defaultResponsePrefix } from './default-response-prefix.js';
+import { emptyRoutes } from './empty-routes.js';
 import { everyChatFails } from './every-chat-fails.js';
 import { inventory } from './inventory.js';
 import { missingRole } from './missing-role.js';
@@ -41,6 +42,7 @@ export const allRules: readonly Rule[] = [
   balancerResponses,
   inventory,
   credentials,
+  emptyRoutes,
   unknownMembers,
   providerIntermittent,
   provider,

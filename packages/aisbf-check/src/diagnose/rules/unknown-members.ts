@@ -1,22 +1,11 @@
-import type { EndpointId } from '../../contracts/contract.js';
-import { responseView } from '../../contracts/http-response.js';
-import { rootSchema } from '../../contracts/schemas.js';
 import { isBlocked } from '../consequences.js';
-import { exchangesWith } from '../gateway-responses.js';
-import { failed, nodesOf, unique } from '../look.js';
+import { failed, unique } from '../look.js';
 import { makeClaim } from '../make-claim.js';
+import { nodeListings } from '../node-listings.js';
 import type { Claim, Rule, RunView } from '../rule.js';
 
 /** A member may be another rotation or an autoselect. */
 const NESTED = ['rotation', 'rotations', 'autoselect', 'autoselections'];
-
-/** What each node that served a listing said. */
-const listings = (view: RunView, endpoint: EndpointId): readonly unknown[] =>
-  nodesOf(view).flatMap((node) => {
-    const { path } = view.ctx.contract.endpoints[endpoint];
-    const found = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
-    return found === undefined ? [] : [responseView(found.http).json];
-  });
 
 /** A rotation, its members that no node has, and whether those are all. */
 interface Broken {
@@ -26,13 +15,10 @@ interface Broken {
 }
 
 function brokenRotations(view: RunView): readonly Broken[] {
-  const roots = listings(view, 'root').flatMap((json) => rootSchema.safeParse(json).data ?? []);
+  const roots = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   if (roots.length === 0) return [];
-  const known = new Set([
-    ...NESTED,
-    ...roots.flatMap(({ providers, rotations, autoselect }) => [...providers, ...rotations, ...autoselect]),
-  ]);
-  const all = listings(view, 'rotations').map((json) => view.ctx.contract.rotationsOf(json));
+  const known = new Set([...NESTED, ...roots.flatMap((ids) => Object.values(ids).flat())]);
+  const all = nodeListings(view).flatMap(({ rotations }) => (rotations.size === 0 ? [] : [rotations]));
   return [...(all[0]?.keys() ?? [])].flatMap((rotation) => {
     const members = all.map((one) => (one.get(rotation) ?? []).map(({ provider }) => provider));
     const missing = unique(members.flat()).filter((id) => !known.has(id) && members.every((own) => own.includes(id)));
@@ -42,7 +28,7 @@ function brokenRotations(view: RunView): readonly Broken[] {
 
 function claimFor(view: RunView, { rotation, missing, isEmpty }: Broken): readonly Claim[] {
   const { cluster, contract } = view.ctx;
-  const autoselects = listings(view, 'autoselects').map((json) => contract.autoselectsOf(json));
+  const autoselects = nodeListings(view).map((listings) => listings.autoselects);
   const routesWith = (kind: string, has: (id: string) => boolean): readonly string[] =>
     cluster.routes.flatMap(({ id, model }) => {
       const named = contract.parseModel(model);

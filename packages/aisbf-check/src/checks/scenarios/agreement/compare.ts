@@ -8,7 +8,7 @@ import { withoutSending } from '../../core/without-sending.js';
 import { separations } from '../../separate-processes/separations.js';
 import type { Reading } from '../endpoint.js';
 import type { AgreementKind } from './kind.js';
-import { structuralDiff } from './structural-diff.js';
+import { containsAll, structuralDiff } from './structural-diff.js';
 
 /**
  * Nodes by the process that responds for them, as far as `separate-processes` has shown it in the same run: of nodes that are one process the
@@ -104,7 +104,14 @@ export function judgeAgree({ item, node, value, evidence }: Own, comparison: Com
   const own = comparison.groupOf.get(node);
   if (own === largest) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largest.nodes });
   const diff = structuralDiff(largest.value, value);
-  const data = { item, value: kept(value), majorityNodes: largest.nodes, nodes: own?.nodes ?? [node], diff };
+  const data = {
+    item,
+    value: kept(value),
+    majorityNodes: largest.nodes,
+    nodes: own?.nodes ?? [node],
+    diff,
+    hasOnlyMore: containsAll(value, largest.value),
+  };
   return fail('differs', `${node} differs from ${largest.nodes.join(', ')} on ${item}: ${diff.join('; ')}`, evidence, data);
 }
 

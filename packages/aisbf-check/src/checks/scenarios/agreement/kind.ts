@@ -10,6 +10,8 @@ export interface AgreementKind {
     readonly declared: Json;
     /** What the node has otherwise: `-` missing, `+` added, `~` changed. */
     readonly diff: readonly string[];
+    /** True if the node has all that the majority has, so it differs by additions only. */
+    readonly hasOnlyMore: boolean;
     /** Nodes that have the same as this one. */
     readonly nodes: readonly string[];
     readonly majorityNodes: readonly string[];

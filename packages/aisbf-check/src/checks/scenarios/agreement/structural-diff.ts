@@ -42,3 +42,15 @@ export function structuralDiff(from: Json, to: Json): readonly string[] {
   const lines = walk('', from, to);
   return lines.length <= MAX_LINES ? lines : [...lines.slice(0, MAX_LINES), `… and ${lines.length - MAX_LINES} more`];
 }
+
+/** Whether `whole` has every key and every list item of `part`, at any depth. */
+export function containsAll(whole: Json | undefined, part: Json): boolean {
+  if (isList(part)) {
+    if (whole === undefined || !isList(whole)) return false;
+    const items = new Set(whole.map((value) => stringify(value)));
+    return part.every((value) => items.has(stringify(value)));
+  }
+  if (part === null || typeof part !== 'object') return whole === part;
+  if (whole === null || typeof whole !== 'object' || isList(whole)) return false;
+  return Object.entries(part).every(([key, value]) => containsAll(whole[key], value));
+}

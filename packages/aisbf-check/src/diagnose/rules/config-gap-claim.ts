@@ -1,0 +1,66 @@
+import type { ConfigGap } from '../config-gaps.js';
+import { isBlocked } from '../consequences.js';
+import type { NamedFinding } from '../findings/named-finding.js';
+import { briefly, inFull } from '../findings/suspect-names.js';
+import { failed, failedWith, flag, servedNode, texts, unique } from '../look.js';
+import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { itemName } from '../node-listings.js';
+import type { Claim, JudgedCase, RunView } from '../rule.js';
+
+/**
+ * The comparisons that fail because of a gap: those of the nodes that lack the items, those without a majority, and those in which a node is
+ * outvoted only for having more than the lacking nodes.
+ */
+export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
+  return differences.filter((testCase) => {
+    const { node = '', check, part } = testCase.cell;
+    if (gap.lacking.includes(node)) return true;
+    if (!gap.having.includes(node)) return false;
+    if (failedWith(testCase, 'differs-no-majority')) return true;
+    if (!texts(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other))) return false;
+    // A comparison of the user's own may be about something else.
+    if (check === 'consistency' && !gap.items.some(({ id }) => texts(testCase, 'diff').some((line) => line.includes(id)))) return false;
+    // Whoever fills an empty autoselect often changes its fallback too.
+    return flag(testCase, 'hasOnlyMore') || (part === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty));
+  });
+}
+
+const namesOf = (items: ConfigGap['items']): readonly string[] =>
+  items.map((item) => `${item.isEmpty ? 'members in ' : ''}${itemName(item)}`);
+
+function findingOf({ items, having, lacking }: ConfigGap): NamedFinding {
+  const id = 'node-config-differs';
+  const [item = ''] = namesOf(items);
+  if (having.length > lacking.length) return { id, variant: 'lacks-item', values: { item, owners: briefly(having) } };
+  return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: briefly(having) } };
+}
+
+/** The failed and skipped test cases of the routes that need the items, on the lacking nodes and through the balancer. */
+function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
+  return view.cells.filter((testCase) => {
+    const node = servedNode(testCase);
+    if (!routes.includes(testCase.cell.route ?? '') || (node !== undefined && !lacking.includes(node))) return false;
+    return isBlocked(testCase) || (failed(testCase) && testCase.verdict.code !== 'no-answer');
+  });
+}
+
+/**
+ * One claim for all nodes that lack what a declared route needs.
+ *
+ * @param differences the result of {@link differencesOf}
+ * @param effects what else fails on the lacking nodes because their files differ
+ */
+export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
+  const { items, having, lacking, routes } = gap;
+  const parts = unique(differences.flatMap(({ cell }) => cell.part ?? []));
+  return makeClaim('inventory', {
+    finding: findingOf(gap),
+    suspects: lacking.map(nodeSuspect),
+    facts: [
+      `missing on ${inFull(lacking)}: ${inFull(namesOf(items))}`,
+      `needed by the declared ${routes.length === 1 ? 'route' : 'routes'} ${inFull(routes)}; present on ${briefly(having)}`,
+      ...(parts.length > 0 ? [`the nodes differ in: ${parts.join(', ')}`] : []),
+    ],
+    explains: [...differences, ...chatsOf(view, gap), ...effects],
+  });
+}

@@ -1,0 +1,45 @@
+import { groupBy } from 'es-toolkit';
+import { isBlocked } from '../consequences.js';
+import { inFull } from '../findings/suspect-names.js';
+import { directChats, failed, passed, plural } from '../look.js';
+import { makeClaim } from '../make-claim.js';
+import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from '../node-listings.js';
+import type { Claim, Rule, RunView } from '../rule.js';
+
+function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
+  const emptyOn = nodeListings(view).filter((listings) => stateOn(listings, item) === 'empty');
+  // If some node has members, the nodes differ, and the inventory rule names those that lack them.
+  if (emptyOn.length === 0 || nodeListings(view).some((listings) => stateOn(listings, item) === 'usable')) return [];
+  if (directChats(view).some((chat) => routes.includes(chat.cell.route ?? '') && passed(chat))) return [];
+  const rotations = item.kind === 'autoselect' ? (emptyOn[0]?.autoselects.get(item.id)?.rotations ?? []) : [];
+  const contents = rotations.length === 0 ? 'has no members' : `has only rotations without members (${inFull(rotations)})`;
+  const toFill: ConfigItem = rotations[0] === undefined ? item : { kind: 'rotation', id: rotations[0] };
+  const claim = makeClaim('empty-routes', {
+    finding: {
+      id: 'route-empty',
+      values: { item: itemName(toFill), file: toFill.kind === 'rotation' ? 'rotations.json' : 'autoselect.json' },
+    },
+    suspects: routes.map((level) => ({ factor: 'route', level })),
+    facts: [`the ${itemName(item)} ${contents} on ${plural(emptyOn.length, 'node')}, so it cannot serve a chat`],
+    explains: view.cells.filter(
+      (testCase) =>
+        routes.includes(testCase.cell.route ?? '') && (isBlocked(testCase) || (failed(testCase) && testCase.verdict.code !== 'no-answer')),
+    ),
+  });
+  return [{ ...claim, standsAlone: true }];
+}
+
+/** Declared rotations and autoselects that have no member on any node. The listings show it, without a chat. */
+export const emptyRoutes: Rule = {
+  id: 'empty-routes',
+  propose: (view) =>
+    Object.values(groupBy(declaredItems(view), ({ item }) => itemName(item))).flatMap((callers) =>
+      callers[0] === undefined
+        ? []
+        : claimIfEmpty(
+            view,
+            callers[0].item,
+            callers.map(({ route }) => route),
+          ),
+    ),
+};
