@@ -53,7 +53,7 @@ it.each<readonly [string, Setup]>([
   expect(findingsOf(setup).find(({ id }) => id === WARNING)).toMatchObject({
     severity: 'warning',
     title: 'Another environment may share the response prefix aisbf:response:',
-    firstCheck: expect.stringMatching(/--allow spends.*probe:/),
+    firstCheck: expect.stringMatching(/`probe`.*--allow spends/),
   });
 });
 

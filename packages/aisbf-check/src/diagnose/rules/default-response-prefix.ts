@@ -29,12 +29,10 @@ export const defaultResponsePrefix: Rule = {
     const undeclared = texts(sweep, 'undeclaredSharers').filter((prefix) => prefix !== prefixOfOurNode);
     if (neighbours.length + undeclared.length === 0) return [];
     const prefix = view.ctx.contract.defaultResponsePrefix;
-    const [neighbour = 'NAME'] = neighbours;
+    const [neighbour = 'the other environment'] = neighbours;
     const hasProbe = view.ctx.cluster.neighbours.some(({ name, probe }) => name === neighbour && probe !== undefined);
-    const id = 'response-prefix-may-be-shared';
-    const values = { prefix, neighbour };
     const claim = makeClaim('default-response-prefix', {
-      finding: hasProbe ? { id, variant: 'has-probe', values } : { id, values: { ...values, token: `"\${ITS_TOKEN}"` } },
+      finding: { id: 'response-prefix-may-be-shared', variant: hasProbe ? 'has-probe' : undefined, values: { prefix, neighbour } },
       suspects: [{ factor: 'setting', level: 'response_cache.redis_key_prefix' }],
       facts: [
         `the response prefix of this cluster is the default, ${prefix}; another cache prefix does not change it`,

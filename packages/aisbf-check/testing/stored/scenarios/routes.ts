@@ -49,4 +49,10 @@ export const ofRoutes: readonly Scenario[] = [
     cluster: keeping('direct-alpha', 'direct-gamma'),
     edits: [taking(both(withModel(/"gamma\//), isFirstTry), 9000)],
   }),
+  edited('an autoselect has no members', 'route-empty: route chat-default', {
+    checks: ['node-health', 'same-inventory'],
+    edits: [
+      instead(http({ path: '/api/autoselect' }), answered(200, { 'chat-default': { model_name: 'chat-default', available_models: [] } })),
+    ],
+  }),
 ];

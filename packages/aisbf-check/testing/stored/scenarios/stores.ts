@@ -146,6 +146,14 @@ const redis: readonly Scenario[] = [
       ),
     ],
   }),
+  edited('the default response prefix beside a neighbour', 'response-prefix-may-be-shared: setting response_cache.redis_key_prefix', {
+    checks: ['node-health', 'prefix-isolation'],
+    cluster: ({ redis }) => ({
+      ...(redis && { redis: { ...redis, responsePrefix: 'aisbf:response:' } }),
+      neighbours: [{ name: 'blue', cachePrefix: 'blue:' }],
+    }),
+    edits: [instead(toRedis, { kind: 'answered', answer: { kind: 'redis', counts: {}, keys: [] } })],
+  }),
   edited('entries of one node live too long', 'node-cache-ttl-differs: node aisbf-3', {
     checks: CACHE,
     edits: [
