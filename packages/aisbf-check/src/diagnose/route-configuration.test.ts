@@ -66,9 +66,12 @@ describe('an item that a declared route needs and only some nodes have', () => {
     expect(summary([without(id, ['aisbf-3'])], readOnly)).toEqual([`error: aisbf-3 lacks ${kind} ${id}, which a route needs [aisbf-3]`]);
   });
 
-  it('explains the failed chats and a consistency spec', () => {
+  it('explains the failed chats and consistency specs', () => {
     const edits = [without(ROTATION, lacking), chatsFail(ROTATION, lacking, 400, `Rotation '${ROTATION}' not found. Available: []`)];
-    const consistency = [{ id: 'listed', request: 'GET /', project: 'rotations', expect: 'agree' } as const];
+    const consistency = [
+      { id: 'listed', request: 'GET /', project: 'rotations', expect: 'agree' },
+      { id: 'present', request: 'GET /', project: `contains(rotations, '${ROTATION}')`, expect: 'equal', value: true },
+    ] as const;
     expect(summary(edits, { consistency })).toEqual([expect.stringMatching(/^error: Only aisbf-2 has .* \[aisbf-1 aisbf-3\]$/)]);
   });
 

@@ -74,7 +74,7 @@ function aboutNode(view: RunView, node: string, red: readonly JudgedCase[], more
 /** One claim for each set of nodes that lack what declared routes need. A node with another version has its own finding, which says more. */
 function aboutGaps(view: RunView, red: readonly JudgedCase[]): readonly Claim[] {
   const versions = red.filter(isVersion);
-  const differences = red.filter((testCase) => !isVersion(testCase) && apart(testCase));
+  const differences = red.filter((testCase) => !isVersion(testCase) && (apart(testCase) || hasPeer(view, testCase)));
   const gaps = configGaps(view).filter(({ lacking }) => !versions.some(({ cell }) => lacking.includes(cell.node ?? '')));
   return gaps.map((gap) => {
     const ofGap = differencesOf(gap, differences);
