@@ -189,7 +189,7 @@ describe('a slow model', () => {
     for (const node of nodes) node.behave({ kind: 'slow', ms: 12_000 }, 'alpha');
     const { exitCode, titles, remarks } = await diagnose(nodes, { routes: [route('alpha/chat-model')] });
     expect({ exitCode, titles }).toEqual({ exitCode: 0, titles: [] });
-    expect(remarks).toContainEqual(expect.stringMatching(/^chats over alpha take \d+ s or more, and a node serves nobody else/));
+    expect(remarks).toContainEqual(expect.stringMatching(/^chats over alpha take \d+ s or more, and a node serves no other request/));
   });
 
   test('does not pass its timeoutMs because a more patient chat waits behind it', async () => {

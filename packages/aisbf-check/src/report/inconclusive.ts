@@ -29,7 +29,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'sweep-truncated': 'Raise limits.maxScannedKeys in the cluster file.',
   'stream-may-harm': 'Set forceStream: true on the route to send the stream anyway, or remove its expect.streaming.',
   'would-trip-cooldown': 'Repair what failed before it, or send it anyway with --allow harm.',
-  'known-slow': 'Repair the slow node, or leave it out with nodes[].drain.',
+  'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
   'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine has time to spare, or on another one.',
   interrupted: 'Run it again and let it finish. --timeout gives it longer.',
@@ -62,7 +62,7 @@ function hintFor(open: JudgedCase, view: RunView, checks: readonly Check[]): str
   if (known !== undefined) return known;
   if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';
   if (verdict.code === 'observer-failed') return ONCE_MORE;
-  return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} leaves it out.`;
+  return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} skips it.`;
 }
 
 function unmet({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {

@@ -38,7 +38,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     .filter(({ provider }) => !suspects.includes(provider))
     .map(({ provider, calls }) => {
       const seconds = Math.round(Math.min(...calls.map(({ durationMs }) => durationMs)) / 1000);
-      return `chats over ${provider} take ${seconds} s or more, and a node serves nobody else meanwhile`;
+      return `chats over ${provider} take ${seconds} s or more, and a node serves no other request meanwhile`;
     });
 }
 
