@@ -1,5 +1,6 @@
 import type { CheckContext } from '../checks/core/check.js';
 import { attempt, canGoOn, type Judging } from '../checks/core/judging.js';
+import type { Reading } from '../checks/scenarios/endpoint.js';
 import * as today from '../checks/scenarios/endpoint.js';
 import type { EndpointId } from '../contracts/contract.js';
 import type { Bearer, ProbeRequest } from '../model/probe-request.js';
@@ -13,7 +14,7 @@ export type State<T> =
   | { readonly kind: 'lost'; readonly verdict: TestResult };
 
 /** How far work comes with the responses that are there. */
-function stateOf<T>(work: Judging<today.Reading<T>>, seen: Seen): State<T> {
+function stateOf<T>(work: Judging<Reading<T>>, seen: Seen): State<T> {
   const trying = attempt(work);
   for (let step = trying.next(); ; step = trying.next(seen)) {
     if (step.done === true)
@@ -22,7 +23,7 @@ function stateOf<T>(work: Judging<today.Reading<T>>, seen: Seen): State<T> {
   }
 }
 
-function* readerAlone(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<today.Reading<Bearer>> {
+function* readerAlone(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<Bearer>> {
   return { value: yield* today.readerOf(ctx, node, endpoint), evidence: [] };
 }
 
@@ -43,8 +44,8 @@ export function readerOf(ctx: CheckContext, ...words: Today | Earlier): Judging<
 /** @deprecated Use `yield* nodeEndpoint(ctx, node, endpoint)` in `*judge`. */
 export function nodeEndpoint(ctx: CheckContext, seen: Seen, node: string, endpoint: EndpointId): State<unknown>;
 /** A contract endpoint of one node. */
-export function nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<today.Reading<unknown>>;
-export function nodeEndpoint(ctx: CheckContext, ...words: Today | Earlier): Judging<today.Reading<unknown>> | State<unknown> {
+export function nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>>;
+export function nodeEndpoint(ctx: CheckContext, ...words: Today | Earlier): Judging<Reading<unknown>> | State<unknown> {
   if (words.length === 2) return today.nodeEndpoint(ctx, ...words);
   const [seen, node, endpoint] = words;
   return stateOf(today.nodeEndpoint({ ...ctx }, node, endpoint), seen);
