@@ -52,7 +52,8 @@ export interface ClusterDocument {
     readonly id: string;
     readonly model: string;
     readonly identities: readonly string[];
-    readonly expect: { readonly status: number; readonly maxLatencyMs?: number; readonly maxTokens: number };
+    /** A `maxLatencyMs` of `Infinity` is left out of the file. */
+    readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
   }[];
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
   readonly allow: readonly string[];
@@ -213,5 +214,6 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
 
 /** The YAML text, without the parts that are not declared. */
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
-  return stringify(Object.fromEntries(Object.entries(document).filter(([part]) => !undeclared.some((one) => one === part))));
+  const declared = Object.fromEntries(Object.entries(document).filter(([part]) => !undeclared.some((one) => one === part)));
+  return stringify(declared, (_key, value: unknown) => (value === Number.POSITIVE_INFINITY ? undefined : value));
 }

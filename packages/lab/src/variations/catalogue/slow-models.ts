@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { omit } from 'es-toolkit';
 import { tokenOf } from '../../files/secrets.js';
 import type { Lab } from '../../lab.js';
 import { declare } from '../changes.js';
@@ -18,7 +17,9 @@ async function slowDown(site: Site, provider: string, routeId: string, ms: numbe
   onRevert(() => lab.upstreams.behave(provider, { kind: 'answer' }));
   declare(site, (document) => ({
     ...document,
-    routes: document.routes.map((route) => (route.id === name ? { ...route, expect: omit(route.expect, ['maxLatencyMs']) } : route)),
+    routes: document.routes.map((route) =>
+      route.id === name ? { ...route, expect: { ...route.expect, maxLatencyMs: Number.POSITIVE_INFINITY } } : route,
+    ),
   }));
 }
 
