@@ -14,6 +14,7 @@ import { toNode } from '../probes/http.js';
 import { type ChatData, type ChatKind, chatResult } from './chat-result.js';
 import { chatWithinTimeout } from './chat-within-timeout.js';
 import { lookUpDisabled } from './disabled-providers.js';
+import { nodeEndpoint } from './endpoint.js';
 import type { Chat } from './identity-chat.js';
 import { type Members, membersOf } from './members.js';
 import { lacksRole } from './role.js';
@@ -112,6 +113,9 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
   const result = yield* chatResult(ctx, request, data, { ...DEFAULT, ...route.expect, streaming: isStream });
   // For the diagnosis, which says who disabled the provider and until when.
   if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
+  // The diagnosis needs the types of the providers to recognise a defect of the release.
+  const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
+  if (mayBeDefect && where.kind === 'node') yield* attempt(nodeEndpoint(ctx, where.id, 'providers'));
   const lacking = yield* lacksRole(ctx, where, route, isStream ? chat : omit(chat, ['stream']), result);
   if (lacking !== undefined) return { verdict: { ...withData<ChatKind>(lacking, data), factors }, sent };
   const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
