@@ -34,7 +34,8 @@ export const declaredItems = ({ ctx: { cluster, contract } }: RunView): readonly
     return { route: route.id, item: { kind: model.kind, id: model.id } };
   });
 
-function jsonFrom(view: RunView, node: string, path: string): unknown {
+/** Returns the body of the node's first successful response at that path. */
+export function jsonFrom(view: RunView, node: string, path: string): unknown {
   const exchange = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }

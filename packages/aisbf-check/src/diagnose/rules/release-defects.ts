@@ -1,12 +1,12 @@
-import { responseView } from '../../contracts/http-response.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
 import { isBlocked } from '../consequences.js';
 import { routesOver } from '../declared-routes.js';
 import { briefly } from '../findings/suspect-names.js';
-import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
+import { decisiveExchange } from '../gateway-responses.js';
 import { inTheirWords } from '../in-their-words.js';
 import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../look.js';
 import { makeClaim } from '../make-claim.js';
+import { jsonFrom } from '../node-listings.js';
 import { overProvider } from '../over-provider.js';
 import { callsTo } from '../provider-calls.js';
 import { routesGoOn } from '../rotations.js';
@@ -20,12 +20,7 @@ const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
 /** Returns the type of each provider on which all nodes that list it agree. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
   const { contract } = view.ctx;
-  const listed = nodesOf(view).flatMap((node) => {
-    const listing = exchangesWith(view, node).find(
-      ({ request, http }) => request.path === contract.endpoints.providers.path && http.status === 200,
-    );
-    return listing === undefined ? [] : [...contract.providersOf(responseView(listing.http).json)];
-  });
+  const listed = nodesOf(view).flatMap((node) => [...contract.providersOf(jsonFrom(view, node, contract.endpoints.providers.path))]);
   return new Map(
     [...groupedBy(listed, ([provider]) => provider)].flatMap(([provider, entries]) => {
       const [type, otherType] = unique(entries.map(([, entry]) => entry.type));
