@@ -16,13 +16,14 @@ const MYSQL = 'mysql: { url: "${AISBF_MYSQL_URL}" }';
 const WRITABLE = 'mysql: { url: "${AISBF_MYSQL_URL}", writeUrl: "${AISBF_MYSQL_WRITE_URL}" }';
 const ROWS = 'SELECT provider_id FROM user_providers p JOIN users u ON u.id = p.user_id WHERE u.username = ?';
 
-/** What a cluster file lacks, and the rest of it. */
-const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly string[]])[] = [
+/** What a cluster file lacks, the rest of it, and the exit code with `spends` if a declared route cannot be called. */
+const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly string[], withSpends?: 1 | 2])[] = [
   ['a user, where rows may be written', () => [`identities: [${OPS}]`, WRITABLE]],
   ['an account that writes, and a direct route', () => [`identities: [${OPS}, ${ALICE}]`, MYSQL]],
   [
     'a role, for a direct route through the balancer',
     (lab) => [`identities: [${ALICE}]`, 'routes: ["alpha/chat-model"]', `entry: { url: "${lab.balancer.url}" }`],
+    1,
   ],
   [
     'a role, for a route that streams',
@@ -34,10 +35,12 @@ const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly st
       `identities: [${OPS}, ${ALICE}]`,
       'routes: [{ id: a, model: "alpha/chat-model", identities: [ops] }, { id: b, model: "beta/chat-model", identities: [alice] }]',
     ],
+    1,
   ],
   [
     'the user of a route',
     () => [`identities: [${OPS}, ${ALICE}]`, 'routes: [{ id: a, model: "user-provider:alice-home", identities: [ops] }]'],
+    2,
   ],
   [
     'the database of an item that is compared with rows',
@@ -60,15 +63,23 @@ describe('a file that lacks', () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it.each(FILES)('%s: a healthy cluster ends with 0, whatever is allowed', async (_lacks, lines) => {
-    const file = join(folder, 'cluster.yaml');
-    const nodes = lab.nodes.map(({ url }) => `"${url}"`).join(', ');
-    await writeFile(file, observedBriefly([`nodes: [${nodes}]`, ...lines(lab)].join('\n')));
-    const everything: readonly Allowance[] = ['spends', 'mutates'];
-    for (const allow of [[], everything]) {
-      const { document } = await runAndReplay({ cluster: file, env: lab.env, allow });
-      const { exitCode, inconclusive } = document;
-      expect({ allow, exitCode, inconclusive }).toEqual({ allow, exitCode: 0, inconclusive: [] });
-    }
-  });
+  it.each(FILES.map(([lacks, lines, withSpends = 0]) => ({ lacks, lines, withSpends })))(
+    '$lacks: a healthy cluster ends with 0 unless a declared route cannot be called',
+    async ({ lines, withSpends }) => {
+      const file = join(folder, 'cluster.yaml');
+      const nodes = lab.nodes.map(({ url }) => `"${url}"`).join(', ');
+      await writeFile(file, observedBriefly([`nodes: [${nodes}]`, ...lines(lab)].join('\n')));
+      const everything: readonly Allowance[] = ['spends', 'mutates'];
+      for (const allow of [[], everything]) {
+        const { document } = await runAndReplay({ cluster: file, env: lab.env, allow });
+        const exitCode = allow.length === 0 ? 0 : withSpends;
+        expect({ allow, exitCode: document.exitCode, open: document.inconclusive.map(({ check }) => check) }).toEqual({
+          allow,
+          exitCode,
+          open: exitCode === 2 ? ['route-matrix'] : [],
+        });
+        if (exitCode === 1) expect(document.findings).toMatchObject([{ id: 'route-needs-admin' }]);
+      }
+    },
+  );
 });

@@ -94,20 +94,16 @@ describe('a cluster file of nodes, one user and three routes', () => {
     });
   });
 
-  it('says of a plain user what to declare instead, and calls no route missing', async () => {
+  it('says that a plain user lacks the role admin, and calls no route missing', async () => {
     const { document, matrix } = await diagnose('alice');
-    expect(new Set(matrix.map(({ verdict }) => `${verdict.status} ${verdict.code}`))).toEqual(new Set(['not-evaluated need-missing']));
-    expect(matrix[0]?.verdict.reason).toContain('role: admin');
-    expect(document.findings).toEqual([]);
-    // What only lacks a declaration turns no run red, and is no clean bill: the headline names it.
-    expect(document).toMatchObject({ exitCode: 0, inconclusive: [] });
-    expect(document.coverage.notCovered).toContainEqual(expect.objectContaining({ area: 'routes', declare: 'identities' }));
+    expect(new Set(matrix.map(({ verdict }) => `${verdict.status} ${verdict.code}`))).toEqual(new Set(['fail role-missing']));
+    expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'route-needs-admin' }] });
   });
 
   it('calls no route missing through the balancer either, where a plain user may not use it', async () => {
     const { document, matrix } = await diagnose('alice', `entry: { url: "${lab.balancer.url}" }`);
     const through = matrix.filter(({ cell }) => cell.node === undefined);
-    expect(through.map(({ verdict }) => `${verdict.status} ${verdict.code}`)).toEqual(ROUTES.map(() => 'not-evaluated need-missing'));
-    expect(document.findings).toEqual([]);
+    expect(through.map(({ verdict }) => `${verdict.status} ${verdict.code}`)).toEqual(ROUTES.map(() => 'fail role-missing'));
+    expect(document.findings).toMatchObject([{ id: 'route-needs-admin' }]);
   });
 });

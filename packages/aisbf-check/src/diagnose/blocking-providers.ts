@@ -4,12 +4,15 @@ import { destinationName } from '../model/key.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import { SLOW_CHAT_MS, showsStandstill } from '../patterns/standstills.js';
+import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../patterns/standstills.js';
 import { groupedBy, nodesOf, unique } from './look.js';
 import type { RunView } from './rule.js';
 
 /** After a node goes on, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
+
+/** A side probe is sent after a second and must wait another one, so it cannot show a shorter standstill. */
+const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
@@ -58,12 +61,14 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
     promptOf,
   );
   const all = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({ provider, calls }));
-  const slow = all.filter(({ calls }) => !calls.some(isQuick));
+  const slow = all.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
   // A caller whose every request is slow waits for the lookup of its token, not for its provider.
   const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
   const candidates = slow.filter(
     ({ calls }) =>
-      isOnSeveralNodes(view, calls.filter(showsStandstill)) && calls.some(({ question }) => quickCallers.has(question.factors.identity)),
+      isOnSeveralNodes(view, calls) &&
+      calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length &&
+      calls.some(({ question }) => quickCallers.has(question.factors.identity)),
   );
   const blockers = candidates.filter(({ provider, calls }) => {
     const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));

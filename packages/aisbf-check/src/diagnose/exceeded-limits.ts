@@ -34,7 +34,8 @@ export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<Ca
       const direct = cases.filter(({ cell }) => cell.entry === 'direct');
       // A node that has not responded yet may still keep the limit.
       const mayKeepLimit = (testCase: JudgedCase): boolean => passed(testCase) || text(testCase, 'because') === 'interrupted';
-      const failsAlike = direct.some((testCase) => failures.includes(testCase)) && !direct.some(mayKeepLimit);
+      const failingNodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
+      const failsAlike = failingNodes.length >= Math.min(2, view.ctx.cluster.nodes.length) && !direct.some(mayKeepLimit);
       return failsAlike ? claimFor(limit, route, failures) : [];
     }),
   );

@@ -5,3 +5,11 @@ export const SLOW_CHAT_MS = 1000;
 
 /** True if the node left a trivial request waiting beside this chat. */
 export const showsStandstill = ({ sideProbe }: Observation): boolean => (sideProbe?.waitedMs ?? 0) >= SLOW_CHAT_MS;
+
+/** True if the node answered the trivial request at once, and the chat went on for long after that. */
+export const showsResponsiveNode = ({ sideProbe, atMs, durationMs }: Observation): boolean =>
+  sideProbe !== undefined && sideProbe.waitedMs < SLOW_CHAT_MS && sideProbe.atMs + 2 * SLOW_CHAT_MS <= atMs + durationMs;
+
+/** True if more than one node stood still beside a chat, which no fault of a single node explains. */
+export const severalNodesStoodStill = (observations: readonly Observation[]): boolean =>
+  new Set(observations.filter(showsStandstill).map(({ question }) => question.factors.node)).size > 1;

@@ -2,6 +2,7 @@ import type { Exchange } from '../../contracts/exchange.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { seriesOf } from '../../patterns/series.js';
+import { severalNodesStoodStill } from '../../patterns/standstills.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, attempt, type Judging, observeAll, together } from '../core/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../core/nodes.js';
@@ -165,17 +166,19 @@ export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
     .flatMap(({ id }) => (id !== node && well.has(id) ? id : []))
     .slice(0, MAX_OTHERS);
   const trouble = troubled.find(({ site: [{ kind, id }] }) => kind === 'node' && id === node);
+  // Nodes that stand still for a provider delay every request, so minutes of watching would show nothing about this node.
+  const mayTimeReads = !severalNodesStoodStill(observations);
   function* asWhole(): Judging<Result | undefined> {
     return (
       (yield* judgeOutages(ctx, node, own)) ??
       judgeAtOnce(node, own) ??
       judgeWorkers(ctx, node, own, failing.size > (failing.has(node) ? 1 : 0)) ??
       (yield* judgeDelivery(ctx, toNode(node))) ??
-      (well.has(node) ? yield* judgePauses(ctx, node, controls, before) : undefined)
+      (well.has(node) && mayTimeReads ? yield* judgePauses(ctx, node, controls, before) : undefined)
     );
   }
   function* byOneRead(): Judging<Result | undefined> {
-    if (trouble === undefined) return yield* judgeLinks(ctx, node, controls, before);
+    if (trouble === undefined) return mayTimeReads ? yield* judgeLinks(ctx, node, controls, before) : undefined;
     yield* repeatFailed(ctx, toNode(node), trouble.samples, all);
     return undefined;
   }

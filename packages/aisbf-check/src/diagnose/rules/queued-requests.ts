@@ -1,7 +1,6 @@
 import { partition } from 'es-toolkit';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
-import { SLOW_MS } from '../../patterns/slowness.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
 import {
   type BlockingProvider,
@@ -60,12 +59,15 @@ function queueTest(view: RunView, blockers: readonly BlockingProvider[]): (late:
     (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRoot(late)) && !waitedForOwnCall(late),
   );
   const hasOtherCallers = isOnSeveralNodes(view, otherStandstills);
-  const longestCallMs = Math.max(...blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs)));
-  const quickPlaces = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_MS).map(placeOf));
-  const leftNodeResponsive = (late: HttpObservation): boolean =>
-    late.sideProbe !== undefined && !showsStandstill(late) && late.sideProbe.atMs + late.sideProbe.waitedMs + CATCH_UP_MS < endMsOf(late);
-  const waitedForOtherCall = (late: HttpObservation): boolean =>
-    hasOtherCallers && late.durationMs <= MAX_QUEUED_CALLS * longestCallMs && !leftNodeResponsive(late);
+  const callsMs = blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs));
+  const [shortestCallMs, longestCallMs] = [Math.min(...callsMs), Math.max(...callsMs)];
+  const quickPlaces = new Set(sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(placeOf));
+  // A provider that is never quicker than the blocker is slow by itself, whatever else its node waits for.
+  const quickProviders = new Set(
+    sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
+  );
+  const waitedForOtherCall = ({ question, durationMs }: HttpObservation): boolean =>
+    hasOtherCallers && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
   return (late) => quickPlaces.has(placeOf(late)) && (waitedForOwnCall(late) || waitedForOtherCall(late));
 }
 
@@ -86,7 +88,9 @@ function propose(view: RunView): readonly Claim[] {
   const stoodInQueue = queueTest(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
   const victims = delayed.filter((testCase) => {
-    const late = observationsOf(testCase, view.seen).filter((observation) => observation.durationMs >= SLOW_MS || hasTimedOut(observation));
+    const late = observationsOf(testCase, view.seen).filter(
+      (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
+    );
     return (
       !reachesBlocker(testCase) && late.length > 0 && late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation))
     );
