@@ -16,8 +16,8 @@ const OPENAI_PRESETS = `
 
 const TYPES_WITH_NAME_ERROR: ReadonlySet<string> = new Set(['openai', 'anthropic', ...OPENAI_PRESETS]);
 
-/** Streams of these types were measured to end with a finish reason. */
-const TYPES_WITH_WHOLE_STREAMS: ReadonlySet<string> = new Set(['kilo', 'kilocode', 'google']);
+/** Streams of these types were measured to keep their end. Those of the type `google` have neither a finish reason nor `[DONE]`. */
+const TYPES_WITH_WHOLE_STREAMS: ReadonlySet<string> = new Set(['kilo', 'kilocode']);
 
 /** True if the release returns 500 for every chat over this provider type, before it calls the provider (docs/internals/aisbf 12.B 1). */
 export const failsEveryChat = ({ quirks }: Quirks, type: string): boolean =>

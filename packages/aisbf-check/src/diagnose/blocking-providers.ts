@@ -36,7 +36,7 @@ export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObser
 /** A provider that was slow in every call, and during whose calls nodes served nobody. */
 export interface BlockingProvider {
   readonly provider: string;
-  /** Its direct, plain chats on the nodes. */
+  /** Its direct, plain chats. */
   readonly calls: readonly HttpObservation[];
 }
 
@@ -44,7 +44,7 @@ const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind 
 
 /** Only a completion or a time-out measures how long a provider takes. */
 function measuresProvider({ question, outcome }: HttpObservation): boolean {
-  if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind !== 'node') return false;
+  if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
   return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : readResponse(question, outcome).meaning.code === 'completed';
 }
 
