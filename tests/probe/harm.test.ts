@@ -158,6 +158,8 @@ test('a provider that takes longer than its routes accept is asked once more the
 async function unevenNode(delays: readonly number[]): Promise<TestServer & { readonly prompts: readonly string[] }> {
   const prompts: string[] = [];
   const server = await httpServer((request, response) => {
+    // The runner sends GET / beside a slow chat.
+    if (request.method === 'GET') return void response.end('{}');
     let text = '';
     request.on('data', (chunk) => {
       text += String(chunk);

@@ -197,7 +197,7 @@ describe('a slow model', () => {
     for (const node of nodes) node.behave({ kind: 'slow', ms: 6000 }, 'alpha');
     const routes = [route('alpha/chat-model', { timeoutMs: 2500 }), route('beta/chat-model', { id: 'other' })];
     const { exitCode, findings } = await diagnose(nodes, { routes });
-    expect(findings).toMatchObject([{ id: 'provider-slow', culprits: [{ level: 'alpha' }] }]);
+    expect(findings).toMatchObject([{ culprits: [{ factor: 'provider', level: 'alpha' }] }]);
     expect(exitCode).toBe(1);
   });
 
