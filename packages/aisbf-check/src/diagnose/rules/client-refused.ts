@@ -1,4 +1,4 @@
-import { partition, sumBy } from 'es-toolkit';
+import { partition, sumBy, union } from 'es-toolkit';
 import { limitIn, MIN_BURST } from '../../contracts/client-limits.js';
 import type { Responded } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
@@ -39,10 +39,21 @@ function bannedAt(view: RunView, place: string): readonly Responded[] {
   return isBan ? refused.filter(({ toMs }) => toMs >= lastMs) : [];
 }
 
+/** The balancer passes the nodes' refusals on, and an earlier run may have used up the quota there before this one began. */
+function passedOnByBalancer(view: RunView): readonly Responded[] {
+  const allServedAtFirst = nodesOf(view).every((node) => limitedAt(view, node).length > 0);
+  return allServedAtFirst
+    ? exchangesWith(view, BALANCER).filter((exchange) => isLimit(exchange) && limitIn(exchange.http)?.by === 'node')
+    : [];
+}
+
 function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
   const places = [BALANCER, ...nodesOf(view)];
   const limited = isOnEveryNode
-    ? places.flatMap((place) => limitedAt(view, place))
+    ? union(
+        places.flatMap((place) => limitedAt(view, place)),
+        passedOnByBalancer(view),
+      )
     : limitedAt(view, BALANCER).filter(({ reading, http }) => reading.isFromGateway && http.servedBy === undefined);
   const refused = [...limited, ...places.flatMap((place) => bannedAt(view, place))];
   if (refused.length === 0) return [];

@@ -8,6 +8,8 @@ import { type Changes, edited, type Scenario } from './scenario.js';
 
 type Place = 'aisbf-3' | 'balancer' | 'nodes' | 'all';
 
+const tooManyRequests = answered(429, { error: 'Too many requests', retry_after: 60 });
+
 const at =
   (place: Place): Where =>
   (request) =>
@@ -116,6 +118,12 @@ function inQuickSuccession(): Edit {
   return (one) => (roots(one.question, one) && nth < 24 ? { atMs: 6 * nth++, durationMs: 5 } : undefined);
 }
 
+/** The stored times follow the lab's order of sending, which differs from the order in which `counted` sees the requests. */
+function inOrderOfCounting(): Edit {
+  let nth = 0;
+  return () => ({ atMs: 6 * nth++, durationMs: 5 });
+}
+
 const balancer: readonly Scenario[] = [
   edited('the balancer names an upstream that is no declared node', 'balancer-uses-unknown-upstream: entry balancer', {
     checks: BALANCER,
@@ -152,6 +160,22 @@ const balancer: readonly Scenario[] = [
       instead(
         counted(http({ balancer: true }), (nth) => nth > 24),
         page(403),
+      ),
+    ],
+  }),
+  edited('an earlier run used up the quota that the nodes give the balancer', 'client-refused: setting client', {
+    checks: ['node-health', 'balancer-parity', 'auth-matrix'],
+    edits: [
+      inOrderOfCounting(),
+      ...['aisbf-1', 'aisbf-2', 'aisbf-3'].map((node) =>
+        instead(
+          counted(http({ node }), (nth) => nth > 20),
+          tooManyRequests,
+        ),
+      ),
+      instead(
+        counted(roots, (nth) => nth > 4 && nth < 20),
+        tooManyRequests,
       ),
     ],
   }),
