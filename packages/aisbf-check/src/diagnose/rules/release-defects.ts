@@ -1,8 +1,9 @@
 import { failsEveryChat } from '../../contracts/provider-types.js';
+import type { QuirkId } from '../../contracts/quirks.js';
 import { isBlocked } from '../consequences.js';
 import { routesOver } from '../declared-routes.js';
 import { briefly } from '../findings/suspect-names.js';
-import { decisiveExchange } from '../gateway-responses.js';
+import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
 import { inTheirWords } from '../in-their-words.js';
 import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../look.js';
 import { makeClaim } from '../make-claim.js';
@@ -16,6 +17,15 @@ const RULE = 'release-defects';
 
 /** Python's error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
+
+/** Only the users' own checks request these paths. */
+const BROKEN_ENDPOINTS: ReadonlyMap<string, QuirkId> = new Map([
+  ['/api/v1/embeddings', 'embeddings-fail'],
+  ['/api/v1/audio/speech', 'embeddings-fail'],
+  ['/api/v1/images/generations', 'embeddings-fail'],
+  ['/api/v1/completions', 'completions-fail'],
+  ['/api/v1/audio/transcriptions', 'transcriptions-fail'],
+]);
 
 /** Returns the type of each provider on which all nodes that list it agree. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
@@ -98,13 +108,37 @@ function brokenOllamaStreams(view: RunView, types: ReadonlyMap<string, string>):
   ];
 }
 
-/** Finds chats that failed exactly as a measured defect of the nodes' release makes them fail. */
+function brokenEndpoints(view: RunView): readonly Claim[] {
+  const { quirks, release } = view.ctx.contract;
+  const failures = view.cells.filter(failed).flatMap((testCase) => {
+    const exchange = decisiveExchange(view, testCase);
+    if (exchange?.request.method !== 'POST' || exchange.http.status !== 500) return [];
+    const quirk = BROKEN_ENDPOINTS.get(exchange.request.path);
+    return quirk !== undefined && quirks.has(quirk) ? [{ testCase, exchange }] : [];
+  });
+  // A node that serves the same path shows that the release is not the cause.
+  const isServed = (path: string): boolean =>
+    nodesOf(view).some((node) => exchangesWith(view, node).some(({ request, http }) => request.path === path && http.status === 200));
+  const shown = failures.filter(({ exchange }) => !isServed(exchange.request.path));
+  if (shown.length === 0) return [];
+  const paths = unique(shown.map(({ exchange }) => exchange.request.path));
+  return [
+    makeClaim(RULE, {
+      finding: { id: 'release-defect', variant: 'endpoints', values: { release } },
+      suspects: [],
+      facts: [`responses to POST ${paths.join(', ')}: ${inTheirWords(shown.map(({ exchange }) => exchange))}`],
+      explains: shown.map(({ testCase }) => testCase),
+    }),
+  ];
+}
+
+/** Finds requests that failed exactly as a measured defect of the nodes' release makes them fail. */
 export const releaseDefects: Rule = {
   id: RULE,
   isExclusive: true,
   propose(view) {
-    if (casesOf(view, 'route-matrix').every(passed)) return [];
+    if (casesOf(view, 'route-matrix').every(passed)) return brokenEndpoints(view);
     const types = providerTypes(view);
-    return [...brokenProviderTypes(view, types), ...brokenUserRoutes(view), ...brokenOllamaStreams(view, types)];
+    return [...brokenProviderTypes(view, types), ...brokenUserRoutes(view), ...brokenOllamaStreams(view, types), ...brokenEndpoints(view)];
   },
 };
