@@ -9,6 +9,7 @@ import { defaultFiles } from '../../packages/fake-aisbf/src/standalone/default-f
 import type { FakeAisbf } from '../../packages/fake-aisbf/src/standalone/fake-aisbf.js';
 import { startFakeAisbf } from '../../packages/fake-aisbf/src/standalone/start-fake-aisbf.js';
 import { runAndReplay } from '../support/live-and-replay.js';
+import { MAX_RUNS, wasTooBusy } from './diagnose-lab.js';
 
 /** The nodes share this process, which that check would rightly report. */
 const CHECKS = allChecks.filter(({ id }) => id !== 'separate-processes');
@@ -43,7 +44,11 @@ async function diagnose(nodes: readonly FakeAisbf[], file: object) {
   const text = stringify({ nodes: nodes.map(({ url }) => url), identities: [OPS, ALICE], limits: { observeMs: 0 }, ...file });
   const env = { OPS: nodes[0]?.globalToken, ALICE: nodes[0]?.user.token };
   const cluster = parseCluster(text, { file: 'aisbf-check.yaml', env, readFile: () => '' });
-  const { document, view } = await runAndReplay({ cluster, checks: CHECKS, allow: ['spends'] });
+  const run = () => runAndReplay({ cluster, checks: CHECKS, allow: ['spends'] });
+  let result = await run();
+  // A run that this machine held up excuses its time-outs, so it shows nothing about them.
+  for (let runs = 1; runs < MAX_RUNS && result.document.exitCode === 2 && wasTooBusy(result); runs += 1) result = await run();
+  const { document, view } = result;
   const resultsOf = (check: string) => view.cells.filter(({ cell }) => cell.check === check).map(({ verdict }) => verdict.status);
   return {
     ...document,
@@ -204,8 +209,8 @@ describe('a slow model', () => {
   test("fails after the route's timeoutMs, and the finding names that key", async () => {
     const nodes = await twoNodes('ollama');
     for (const node of nodes) node.behave({ kind: 'hang' }, 'alpha');
-    const { findings, facts } = await diagnose(nodes, { routes: [route('alpha/chat-model', { timeoutMs: 3000 })] });
+    const { findings, facts } = await diagnose(nodes, { routes: [route('alpha/chat-model', { timeoutMs: 8000 })] });
     expect(findings).toMatchObject([{ id: 'provider-slow', fix: 'route-policy' }]);
-    expect(facts).toContain('time limit: 3 s (routes[].timeoutMs)');
+    expect(facts).toContain('time limit: 8 s (routes[].timeoutMs)');
   });
 });

@@ -10,11 +10,11 @@ import { observedBriefly } from '../support/observed-briefly.js';
 export { scenarioSeed } from '../support/scenario-seed.js';
 
 /** A run that got no processor says so and blames nobody: there is nothing in it to assert. */
-const wasTooBusy = ({ view }: RunChecksResult): boolean =>
+export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
   view.cells.some(({ verdict }) => verdict.code === 'observer-failed' && verdict.data['because'] === 'busy');
 
 /** After so many the last one counts, whatever it says. */
-const MAX_RUNS = 3;
+export const MAX_RUNS = 3;
 
 /**
  * Runs every check against a lab as a person would: by its cluster file and environment, nothing else. Once more where this machine was too
