@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tokenOf } from '../../files/secrets.js';
 import type { Lab } from '../../lab.js';
+import { identityOf } from '../../spec/spec.js';
 import { declare } from '../changes.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from '../proofs/application.js';
 import type { Site, Variation, VariationGroup, VariationProof } from '../variation.js';
@@ -29,11 +30,15 @@ async function durationOf(request: Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - startMs);
 }
 
+/** A lab may run under drawn names, so the name comes from its spec. */
+const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id ?? 'bob-home';
+
 const takesAtLeast = (ms: number): VariationProof => ({
   text: `a chat over bob's own provider takes ${ms / 1000} s`,
   async run({ lab }) {
-    const request = { token: tokenOf(lab.secrets, 'bob'), json: newChat('user-provider/bob-home') };
-    const tookMs = await durationOf(sendAsApplication(entryOf(lab), '/api/u/bob/chat/completions', request));
+    const request = { token: tokenOf(lab.secrets, 'bob'), json: newChat(`user-provider/${providerOfBob(lab)}`) };
+    const path = `/api/u/${identityOf(lab.spec, 'bob').username}/chat/completions`;
+    const tookMs = await durationOf(sendAsApplication(entryOf(lab), path, request));
     return { inForce: tookMs >= ms, seen: `it took ${tookMs} ms` };
   },
 });
@@ -42,7 +47,7 @@ const slowModel = (id: string, seconds: number): Variation => ({
   id,
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
   unsteady: true,
-  apply: (site) => slowDown(site, 'bob-home', 'bob-own', seconds * 1000),
+  apply: (site) => slowDown(site, providerOfBob(site.lab), 'bob-own', seconds * 1000),
   // These limit every request to less than the model takes, so the cluster is not healthy for its route.
   excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
   proof: takesAtLeast(seconds * 1000),
