@@ -36,7 +36,7 @@ export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObser
 /** A provider that was slow in every call, and during whose calls nodes served nobody. */
 export interface BlockingProvider {
   readonly provider: string;
-  /** Its direct, plain chats. */
+  /** These chats called the provider directly and were not streamed. */
   readonly calls: readonly HttpObservation[];
 }
 

@@ -61,7 +61,7 @@ function gapOfItem(view: RunView, lacks: readonly Lack[]): readonly ConfigGap[] 
   ];
 }
 
-/** What declared routes need and only some nodes have. The declaration decides which side is wrong, whichever has the majority. */
+/** Returns the items that declared routes need and only some nodes have. A node without one is wrong even if most nodes lack it. */
 export function configGaps(view: RunView): readonly ConfigGap[] {
   const lacks = nodeListings(view).flatMap((listings) => lacksOn(view, listings));
   const gaps = Object.values(groupBy(lacks, ({ item }) => itemName(item))).flatMap((ofItem) => gapOfItem(view, ofItem));

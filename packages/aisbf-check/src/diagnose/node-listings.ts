@@ -13,7 +13,7 @@ export interface ConfigItem {
   readonly id: string;
 }
 
-/** What one node listed of its configuration. A listing that it did not serve is empty here. */
+/** Holds the configuration that one node listed. A listing that it did not serve is empty here. */
 export interface NodeListings {
   readonly node: string;
   /** The ids on its public page. Undefined if it did not serve the page. */
@@ -83,7 +83,7 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
 /** The listings of every node of the run. */
 export const nodeListings = oncePer((view: RunView): readonly NodeListings[] => nodesOf(view).map((node) => listingsOfNode(view, node)));
 
-/** What a node has of an item. `listed` means that the node names it, but did not show its members. */
+/** Returns the state of an item on a node. `listed` means that the node names it, but did not show its members. */
 export function stateOn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
   const isEmpty = listings.isEmpty.get(itemName(item));
   if (isEmpty !== undefined) return isEmpty ? 'empty' : 'usable';

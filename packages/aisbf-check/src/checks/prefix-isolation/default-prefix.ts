@@ -5,7 +5,7 @@ import type { Judging } from '../core/judging.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
-/** What follows the prefix in the key of a cached response (docs/internals/aisbf 5.3). */
+/** This text follows the prefix in the key of a cached response (docs/internals/aisbf 5.3). */
 const RESPONSE_KEY_START = 'endpoint:';
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 

@@ -16,7 +16,7 @@ const jarOf = (account: DashboardAccount, node: string): string => `${account.id
 export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
   loginAt(ctx, toNode(node), account);
 
-/** The same form, sent through the balancer. */
+/** Builds the request that posts the dashboard's login form through the balancer. */
 export const balancerLoginRequest = (ctx: CheckContext, account: DashboardAccount): HttpRequest => loginAt(ctx, BALANCER, account);
 
 function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount): HttpRequest {

@@ -31,7 +31,7 @@ export function countOf(outcome: Outcome | undefined): number | undefined {
   return n === undefined || n === null ? undefined : Number(n);
 }
 
-/** What the cluster file lacks for a canary row; undefined if it lacks nothing. */
+/** Returns the key that the cluster file lacks for a canary row, or undefined if it lacks none. */
 export function missingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
   if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;

@@ -33,7 +33,7 @@ const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(case
 
 const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
 
-/** What fails or is skipped because the files of a node differ in these comparisons. */
+/** Returns the test cases that fail or are skipped because the files of a node differ in these comparisons. */
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = lacks(view, node).length > 0;
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
