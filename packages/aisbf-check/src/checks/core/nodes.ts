@@ -1,6 +1,7 @@
 import type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
 import type { Effect } from '../../model/effect.js';
 import { oncePer } from '../../model/once.js';
+import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 
 /** The nodes that have test cases: those not declared to be draining. */
@@ -32,3 +33,9 @@ export const identityOf = (cluster: Cluster, id: string): Identity | undefined =
 
 /** Whether a person allowed the effect; reading always is. */
 export const allowed = (ctx: CheckContext, effect: Effect): boolean => effect === 'read' || ctx.cluster.allow.includes(effect);
+
+/** Returns the nodes of this cluster that a request to this destination may reach. */
+export function nodesBehind({ cluster }: CheckContext, to: Destination): readonly string[] {
+  if (to.kind === 'node') return [to.id];
+  return to.kind === 'balancer' ? probedNodes(cluster).map(({ id }) => id) : [];
+}

@@ -6,7 +6,7 @@ import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { DECLARATIONS } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
-import { identityOf, probedNodes } from '../core/nodes.js';
+import { identityOf, nodesBehind, probedNodes } from '../core/nodes.js';
 import { fail, needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import { type ChatKind, completionOf } from './chat-result.js';
@@ -33,12 +33,6 @@ const UNKNOWN_ROUTE: readonly string[] = ['route-unknown', 'provider-unknown'];
 /** A user who is not declared an administrator is told of every global route that there is none. */
 const mayLackRole = ({ identity, model }: Chat, result: TestResult): boolean =>
   identity.kind === 'user' && identity.role !== 'admin' && !model.kind.startsWith('user-') && UNKNOWN_ROUTE.includes(result.code);
-
-/** The nodes that may have responded. */
-function nodesBehind({ cluster }: CheckContext, to: Destination): readonly string[] {
-  if (to.kind === 'node') return [to.id];
-  return to.kind === 'balancer' ? probedNodes(cluster).map(({ id }) => id) : [];
-}
 
 /** The first of these nodes whose public list has the route. */
 function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: Chat): Judging<string | undefined> {

@@ -7,7 +7,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
-import { identityOf, probedNodes } from '../core/nodes.js';
+import { identityOf, nodesBehind, probedNodes } from '../core/nodes.js';
 import { isUndeclared, needMissing, withData } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { toNode } from '../probes/http.js';
@@ -42,12 +42,9 @@ export function subjectOf(ctx: CheckContext, testCase: TestCase): Subject | unde
 export const destinationOf = (testCase: TestCase): Destination =>
   testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
-/** The test case's node, or for the balancer all that it may reach. */
-const nodesFor = (ctx: CheckContext, testCase: TestCase): readonly string[] =>
-  testCase.node === undefined ? probedNodes(ctx.cluster).map(({ id }) => id) : [testCase.node];
-
 function* membersBehind(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly Members[]> {
-  const listings = yield* together(nodesFor(ctx, testCase).map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
+  const nodes = nodesBehind(ctx, destinationOf(testCase));
+  const listings = yield* together(nodes.map((node) => attempt(membersOf(ctx, toNode(node), model, identity))));
   return listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : []));
 }
 

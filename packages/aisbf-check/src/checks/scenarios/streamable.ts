@@ -4,7 +4,7 @@ import type { Destination } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, end, type Judging, together } from '../core/judging.js';
-import { probedNodes } from '../core/nodes.js';
+import { nodesBehind } from '../core/nodes.js';
 import { needMissing } from '../core/results.js';
 import { toNode } from '../probes/http.js';
 import { endpointOf } from './endpoint.js';
@@ -31,7 +31,7 @@ function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Cha
 type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
 
 function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {
-  const nodes = to.kind === 'node' ? [to.id] : probedNodes(ctx.cluster).map(({ id }) => id);
+  const nodes = nodesBehind(ctx, to);
   const listings = yield* together(nodes.map((node) => attempt(respondersOn(ctx, node, chat))));
   const [first] = listings;
   if (first?.kind === 'ended' && listings.every(({ kind }) => kind === 'ended')) return { unreadable: first.verdict };

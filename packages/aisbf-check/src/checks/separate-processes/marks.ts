@@ -6,7 +6,7 @@ import { declaresSeveralWorkers } from '../core/choices.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
-import { nodesBehind } from './overlap.js';
+import { nodesSharingProcesses } from './overlap.js';
 import { CONNECTIONS, distinctOrders, orderRequests, readOrders } from './workers.js';
 
 /** What reading shows of the process behind an address. */
@@ -71,7 +71,7 @@ export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging
     });
     const isShared = signaturesAt.get(address?.host)?.size === 1 && same.every((other) => addresses.get(other)?.host === address?.host);
     const sharedAddress = same.length > 1 && isShared ? address?.host : undefined;
-    if (processes > 1 && sharedAddress === undefined) return { kind: 'several', processes, leadsTo: nodesBehind(node, orders) };
+    if (processes > 1 && sharedAddress === undefined) return { kind: 'several', processes, leadsTo: nodesSharingProcesses(node, orders) };
     return same.length < 2 ? { kind: 'alone' } : { kind: 'alike', nodes: same, address: sharedAddress, processes };
   };
   return new Map(nodes.map((node, index) => [node, markOf(node, index)]));

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
-import { nodesBehind } from './overlap.js';
+import { nodesSharingProcesses } from './overlap.js';
 
 const cluster = (...orders: readonly string[]) => new Map(orders.map((letters, index) => [`n${index + 1}`, [...letters]]));
 
 it('names the nodes whose processes all respond at one more address', () => {
-  expect(nodesBehind('n3', cluster('a', 'b', 'abc'))).toEqual(['n1', 'n2']);
-  expect(nodesBehind('n3', cluster('ab', 'cd', 'abcdef'))).toEqual(['n1', 'n2']);
+  expect(nodesSharingProcesses('n3', cluster('a', 'b', 'abc'))).toEqual(['n1', 'n2']);
+  expect(nodesSharingProcesses('n3', cluster('ab', 'cd', 'abcdef'))).toEqual(['n1', 'n2']);
 });
 
 it('takes one common order for chance', () => {
-  expect(nodesBehind('n1', cluster('ab', 'bc'))).toEqual([]);
+  expect(nodesSharingProcesses('n1', cluster('ab', 'bc'))).toEqual([]);
 });
 
 it('takes two common orders for chance in a cluster with many processes', () => {
-  expect(nodesBehind('n1', cluster('ab', 'acde', 'bfgh', 'ijkl'))).toEqual([]);
+  expect(nodesSharingProcesses('n1', cluster('ab', 'acde', 'bfgh', 'ijkl'))).toEqual([]);
 });

@@ -10,7 +10,7 @@ const combinations = (items: number, chosen: number): number => (chosen === 0 ? 
  * Finds the other nodes whose processes also seem to respond at the address of `node`, as they do at a balancer's address. Separate processes
  * draw the same order by chance, and more often in a large cluster, so the list is empty unless chance is an unlikely reason.
  */
-export function nodesBehind(node: string, ordersByNode: ReadonlyMap<string, readonly string[]>): readonly string[] {
+export function nodesSharingProcesses(node: string, ordersByNode: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const orders = ordersByNode.get(node) ?? [];
   const others = [...ordersByNode].filter(([other]) => other !== node);
   const elsewhere = new Set(others.flatMap(([, theirs]) => theirs));

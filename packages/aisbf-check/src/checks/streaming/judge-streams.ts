@@ -6,7 +6,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, attempt, type Judging, observeAll, together } from '../core/judging.js';
-import { globalIdentities, probedNodes } from '../core/nodes.js';
+import { globalIdentities, nodesBehind, probedNodes } from '../core/nodes.js';
 import { fail, isUndeclared, needMissing, notApplicable, undeclared, unknown, withData } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import { withoutSending } from '../core/without-sending.js';
@@ -63,7 +63,7 @@ function* notStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Su
 
 /** The completed plain chat of a direct route, which must precede its stream anyway. */
 function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
-  const nodes = testCase.node === undefined ? probedNodes(ctx.cluster).map(({ id }) => id) : [testCase.node];
+  const nodes = nodesBehind(ctx, destinationOf(testCase));
   const sent = yield* together(nodes.map((node) => attempt(tried(ctx, { to: toNode(node), chat }))));
   const completed = sent.flatMap((one) => (one.kind === 'value' && one.value.meaning?.code === 'completed' ? one.value.question : []));
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
