@@ -39,3 +39,10 @@ it('does not name the release where one node serves the path', () => {
   const servedByOne = instead(http({ node: 'aisbf-1' }), response(200, { data: [] }));
   expect(findingsFor('/api/v1/embeddings', servedByOne)).not.toContain('release-defect');
 });
+
+it('does not name the release for the error page of a proxy', () => {
+  const page = response(500, '<html><h1>500 Internal Server Error</h1><hr><center>nginx</center></html>', {
+    headers: { 'content-type': 'text/html', server: 'nginx' },
+  });
+  expect(findingsFor('/api/v1/embeddings', instead(http({ path: '/api/v1/embeddings' }), page))).not.toContain('release-defect');
+});

@@ -52,7 +52,8 @@ function brokenProviderTypes(view: RunView, types: ReadonlyMap<string, string>):
   const errors = providers
     .flatMap((provider) => callsTo(view, provider))
     .filter(({ reading }) => reading.meaning.code === 'internal-error');
-  const routes = routesOver(view, providers);
+  const hasNotPassed = (route: string): boolean => casesOf(view, 'route-matrix').some((chat) => chat.cell.route === route && !passed(chat));
+  const routes = routesOver(view, providers).filter(hasNotPassed);
   return [
     makeClaim(RULE, {
       finding: { id: 'release-defect', values: { release: contract.release, types: briefly(brokenTypes) } },
@@ -112,7 +113,7 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const failures = view.cells.filter(failed).flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
-    if (exchange?.request.method !== 'POST' || exchange.http.status !== 500) return [];
+    if (exchange?.request.method !== 'POST' || exchange.http.status !== 500 || exchange.reading.isFromGateway) return [];
     const quirk = BROKEN_ENDPOINTS.get(exchange.request.path);
     return quirk !== undefined && quirks.has(quirk) ? [{ testCase, exchange }] : [];
   });
