@@ -66,6 +66,11 @@ describe('an item that a declared route needs and only some nodes have', () => {
     expect(summary([without(id, ['aisbf-3'])], readOnly)).toEqual([`error: aisbf-3 lacks ${kind} ${id}, which a route needs [aisbf-3]`]);
   });
 
+  it('does not say that only one node has the item while another node does not respond', () => {
+    const edits = [without(ROTATION, ['aisbf-1']), instead(http({ node: 'aisbf-3' }), unanswered('refused'))];
+    expect(summary(edits, readOnly)).toContain(`error: aisbf-1 lacks rotation ${ROTATION}, which a route needs [aisbf-1]`);
+  });
+
   it('explains the failed chats and consistency specs', () => {
     const edits = [without(ROTATION, lacking), chatsFail(ROTATION, lacking, 400, `Rotation '${ROTATION}' not found. Available: []`)];
     const consistency = [

@@ -2,7 +2,7 @@ import type { ConfigGap } from '../config-gaps.js';
 import { isBlocked } from '../consequences.js';
 import type { NamedFinding } from '../findings/named-finding.js';
 import { briefly, inFull } from '../findings/suspect-names.js';
-import { failed, failedWith, flag, servedNode, texts, unique } from '../look.js';
+import { failed, failedWith, flag, nodesOf, servedNode, texts, unique } from '../look.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
 import { itemName } from '../node-listings.js';
 import type { Claim, JudgedCase, RunView } from '../rule.js';
@@ -28,10 +28,12 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
 const namesOf = (items: ConfigGap['items']): readonly string[] =>
   items.map((item) => `${item.isEmpty ? 'members in ' : ''}${itemName(item)}`);
 
-function findingOf({ items, having, lacking }: ConfigGap): NamedFinding {
+function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedFinding {
   const id = 'node-config-differs';
   const [item = ''] = namesOf(items);
-  if (having.length > lacking.length) return { id, variant: 'lacks-item', values: { item, owners: briefly(having) } };
+  // A node that showed no listing may have the item too, so "only" would say too much.
+  const isEveryNodeKnown = having.length + lacking.length === nodesOf(view).length;
+  if (having.length > lacking.length || !isEveryNodeKnown) return { id, variant: 'lacks-item', values: { item, owners: briefly(having) } };
   return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: briefly(having) } };
 }
 
@@ -54,7 +56,7 @@ export function configGapClaim(view: RunView, gap: ConfigGap, differences: reado
   const { items, having, lacking, routes } = gap;
   const parts = unique(differences.flatMap(({ cell }) => cell.part ?? []));
   return makeClaim('inventory', {
-    finding: findingOf(gap),
+    finding: findingOf(view, gap),
     suspects: lacking.map(nodeSuspect),
     facts: [
       `missing on ${inFull(lacking)}: ${inFull(namesOf(items))}`,
