@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -101,10 +101,12 @@ test('a reused process number is not killed', async () => {
 });
 
 test.runIf(onLinux)('a zombie is no proof of life', async () => {
-  // The shell becomes a program that never asks after its children.
-  const parent = spawn('sh', ['-c', 'sleep 0 & echo $!; exec sleep 1000'], { stdio: ['ignore', 'pipe', 'ignore'] });
+  // A shell reaps its children, so the child is killed only after the shell has become `sleep`, which does not.
+  const parent = spawn('sh', ['-c', 'sleep 1000 >/dev/null & echo $!; exec sleep 1000'], { stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void parent.kill('SIGKILL'));
   const [line] = await once(createInterface(parent.stdout), 'line');
+  await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, 'utf8'), patience).toBe('sleep\n');
+  process.kill(Number(line), 'SIGKILL');
   await expect.poll(() => identify(Number(line)), patience).toBeUndefined();
   expect(existsSync(`/proc/${line}/stat`)).toBe(true);
 });
