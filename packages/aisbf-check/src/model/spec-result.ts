@@ -1,0 +1,29 @@
+/** The codes and data of the results of specs. A test case of a spec has the check `specs`, and the name of the spec as its `part`. */
+export interface SpecKind {
+  readonly code: /* A well-formed response did not meet an expectation. */
+    | 'unmet-expectation'
+    /* The responses of the nodes differ, although the spec says `sameOnAllNodes`. */
+    | 'differs'
+    /* The spec says `skip`. */
+    | 'skipped-by-spec';
+  readonly data: {
+    /** The position of the expectation or step that failed. */
+    readonly file: string;
+    readonly line: number;
+    readonly column: number;
+    /** The text of that line. */
+    readonly sourceLine: string;
+    /** The two sides of a failure, in words: `a call of get_order` and `text: "I cannot help with that."`. */
+    readonly expected: string;
+    readonly received: string;
+    /** The two sides as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
+    readonly expectedJson: string;
+    readonly receivedJson: string;
+    /** The time that the steps took, without waiting in the queue of the runner. */
+    readonly latencyMs: number;
+    /** For a step with `within`: how long each node took to meet it, in milliseconds. */
+    readonly convergedAfterMs: Readonly<Record<string, number>>;
+    /** The providers at which a call of this test failed. Without `harm`, such a test must not be repeated. */
+    readonly failedProviders: readonly string[];
+  };
+}

@@ -1,0 +1,164 @@
+import type { Effect } from './effect.js';
+import type { Json } from './test-result.js';
+
+/** The identity name that sends no token. */
+export const NOBODY = 'nobody';
+
+/** The id of the check that runs all specs. */
+export const SPECS_CHECK = 'specs';
+
+/** A position in a spec file. Lines and columns count from 1. */
+export interface SourceLocation {
+  readonly line: number;
+  readonly column: number;
+  /** The text of that line. The record keeps it, so that `judge` can show a code frame without the file. */
+  readonly text: string;
+}
+
+export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object' | 'null';
+
+/** Conditions on a value; all of them must hold. A plain value in a spec file becomes `equals`. */
+export interface Matcher {
+  readonly equals?: Json;
+  /** A regular expression. */
+  readonly matches?: string;
+  /** A part of a string, an item of a list, or some of the fields of an object. */
+  readonly contains?: Json;
+  readonly oneOf?: readonly Json[];
+  readonly min?: number;
+  readonly max?: number;
+  /** Applies to the length of a string or list, or to the number of keys of an object. */
+  readonly length?: Matcher;
+  readonly type?: JsonType;
+  readonly not?: Matcher;
+}
+
+export type StatusPattern = number | '1xx' | '2xx' | '3xx' | '4xx' | '5xx';
+
+/** A JSON Schema. The loader has already read it, if the spec names a file. */
+export type JsonSchema = boolean | { readonly [keyword: string]: Json };
+
+/** One entry of `expect`. Each header and each JMESPath expression is an entry of its own. */
+export type Expected =
+  | { readonly kind: 'status'; readonly accepted: readonly StatusPattern[] }
+  /** The name is in lower case. A missing header has the value null. */
+  | { readonly kind: 'header'; readonly name: string; readonly matcher: Matcher }
+  /** The expression applies to the JSON body, to the rows of an SQL step, or to the keys of a Redis scan. */
+  | { readonly kind: 'json'; readonly expression: string; readonly matcher: Matcher }
+  | { readonly kind: 'shippedSchema'; readonly name: string }
+  | { readonly kind: 'schema' | 'contentSchema'; readonly schema: JsonSchema }
+  | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
+  /** `rows` and `keys` apply to the list. The loader turns a plain number into a matcher of its length. */
+  | { readonly kind: 'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl'; readonly matcher: Matcher }
+  /** `arguments` maps JMESPath expressions over the parsed arguments to matchers. */
+  | { readonly kind: 'toolCall'; readonly name: string; readonly arguments?: Readonly<Record<string, Matcher>> }
+  | { readonly kind: 'servedBy'; readonly providers: readonly string[] }
+  | { readonly kind: 'maxLatencyMs' | 'maxFirstTokenMs' | 'maxTokens'; readonly limit: number }
+  | { readonly kind: 'refused' };
+
+export type Assertion = Expected & { readonly at: SourceLocation };
+
+export interface ChatAction {
+  readonly kind: 'chat';
+  /** In either grammar, as in `routes`. */
+  readonly model: string;
+  /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
+  readonly fields: { readonly [field: string]: Json };
+  /** True if the spec says `cache: allow`. The chat then gets no unique marker. */
+  readonly allowsCache?: true;
+  /** True sends a stream even if it may put an Ollama provider into cooldown. */
+  readonly forceStream?: true;
+}
+
+/** A text field or a file of a multipart body. */
+export interface MultipartField {
+  readonly name: string;
+  /** The text of a field, or the content of a file in Base64. */
+  readonly value: string;
+  readonly file?: { readonly name: string; readonly contentType: string };
+}
+
+export type RequestBody =
+  | { readonly kind: 'json'; readonly value: Json }
+  | { readonly kind: 'form'; readonly fields: Readonly<Record<string, string>> }
+  | { readonly kind: 'multipart'; readonly fields: readonly MultipartField[] }
+  | { readonly kind: 'text'; readonly text: string };
+
+export type HttpMethod = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS';
+
+export interface RequestAction {
+  readonly kind: 'request';
+  readonly method: HttpMethod;
+  /** Begins with a slash, and may have a query string. */
+  readonly path: string;
+  /** The names are in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly body?: RequestBody;
+}
+
+export type Action =
+  | ChatAction
+  | RequestAction
+  /** One statement that only reads. Variables in it are sent as bound parameters. */
+  | { readonly kind: 'sql'; readonly statement: string }
+  | { readonly kind: 'redis'; readonly command: 'scan' | 'ttl'; readonly key: string };
+
+/** Reads a value from a response into a variable for later steps. */
+export interface Capture {
+  readonly name: string;
+  readonly from: { readonly kind: 'json'; readonly expression: string } | { readonly kind: 'header'; readonly name: string };
+  /** True keeps the value out of every output. */
+  readonly isSecret?: true;
+  readonly at: SourceLocation;
+}
+
+/** `all` is every node and the balancer, if there is one. A list holds node ids, and may hold `balancer`. */
+export type SpecTargets = 'all' | 'nodes' | readonly string[];
+
+/** `same` is the target of the first step, and `others` are all nodes but that one. */
+export type StepTargets = 'same' | 'others' | 'nodes' | readonly string[];
+
+export interface SpecStep {
+  readonly action: Action;
+  /** The side effect that the step needs permission for. */
+  readonly effect: Effect;
+  /** An identity, a dashboard account or `nobody`. If it is left out, the step runs as the identity of the test. */
+  readonly as?: string;
+  /** The first step always has `same`. SQL and Redis steps ignore it. */
+  readonly on: StepTargets;
+  /** An HTTP step without `status` or `refused` must return 2xx. */
+  readonly expect: readonly Assertion[];
+  readonly captures: readonly Capture[];
+  /** The step is repeated for at most this long, until it meets its expectations. */
+  readonly withinMs?: number;
+  readonly timeoutMs?: number;
+  readonly at: SourceLocation;
+}
+
+/**
+ * A spec as the loader gives it: `defaults` are applied, `each` is expanded, and a spec of one step has that step in `steps`.
+ * Strings may still hold the variables `{{username}}`, `{{unique}}`, `{{node}}`, `{{cachePrefix}}`, `{{responsePrefix}}` and captures.
+ */
+export interface Spec {
+  /** No two specs of a cluster have the same name. */
+  readonly name: string;
+  /** The path of its file, relative to the working directory of the run and with forward slashes. */
+  readonly file: string;
+  readonly at: SourceLocation;
+  /** Ids of identities or dashboard accounts, or `nobody`. Each gets a test on each target. */
+  readonly identities: readonly string[];
+  /** A spec that has only SQL and Redis steps gets one test, without a target. */
+  readonly on: SpecTargets;
+  readonly steps: readonly SpecStep[];
+  /** These steps run after the others, whatever happened. */
+  readonly cleanup: readonly SpecStep[];
+  readonly tags: readonly string[];
+  readonly severity: 'error' | 'warning';
+  /** The reason why the spec is not run. */
+  readonly skip?: string;
+  /** From `passes: 2 of 3`. */
+  readonly passes?: { readonly needed: number; readonly attempts: number };
+  /** True allows the spec to list the models of a user other than the test user, which freezes that user's configuration on a released node. */
+  readonly mayFreezeConfig?: true;
+}
