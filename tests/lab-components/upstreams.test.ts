@@ -75,7 +75,7 @@ describe('protocols', () => {
   });
 
   test('embeddings are answered, unknown paths are not', async () => {
-    expect((await send('red', '/v1/embeddings', { model: 'm1', input: 'x' })).text).toContain('"embedding":[0.1,0.2]');
+    expect((await send('red', '/v1/embeddings', { model: 'm1', input: 'x' })).text).toMatch(/"embedding":\[([-\d.]+,){767}[-\d.]+\]/);
     expect((await send('red', '/nowhere')).status).toBe(404);
   });
 });
@@ -179,6 +179,15 @@ test('what was asked is kept, by provider', async () => {
     { path: '/v1/chat/completions', model: 'm2' },
     { path: '/v1/models', model: null },
   ]);
+});
+
+test('a script outlasts the revert of behaviours, until another replaces it', async () => {
+  await upstreams.script([{ when: { provider: 'red' }, text: 'Scripted.' }]);
+  await upstreams.revert();
+  expect((await chat('red')).text).toContain('Scripted.');
+  expect((await chat('blue')).text).toContain('hello from blue');
+  await upstreams.script([]);
+  expect((await chat('red')).text).toContain('hello from red');
 });
 
 test('a provider that is not there is named', async () => {

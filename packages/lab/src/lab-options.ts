@@ -1,3 +1,4 @@
+import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { LabSpec } from './spec/spec.js';
 
 export type EngineName = 'native' | 'docker';
@@ -51,6 +52,8 @@ export interface LabOptions {
   /** Only these routes, by canonical id. Default: all. */
   readonly routes?: readonly string[];
   readonly faults?: readonly (FaultRequest | string)[];
+  /** What the fake providers answer (`docs/lab.md`). `lab.upstreams.script` changes it later. */
+  readonly script?: readonly ScriptRule[];
   /** A legitimate difference from the usual cluster (`docs/variations.md`). A seed draws its values; without one each is the middle of its range. */
   readonly variation?: string | { readonly id: string; readonly seed: number };
   /** False: the balancer does not name the upstream in a header. */

@@ -159,6 +159,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     throw notStarted(cause);
   });
   try {
+    if (options.script !== undefined) await lab.upstreams.script(options.script);
     const faults = wanted.map(({ fault, place: target }) => fault.on(lab, target));
     lab.place(faults);
     await (variation === undefined ? settle(lab, faults, asShippedBroken(options, spec)) : settleVaried(lab, faults, variation));

@@ -1,4 +1,5 @@
 import type { Behaviour } from '../upstreams/behaviour.js';
+import type { ScriptRule } from '../upstreams/script.js';
 import type { ProviderRequest } from './hosted-providers.js';
 
 /** Everything has a default: a node of the default release with two providers, a rotation and an autoselect. */
@@ -46,6 +47,11 @@ export interface FakeAisbf extends AsyncDisposable {
    * @throws where no provider has that id
    */
   behave(behaviour: Behaviour, provider?: string): void;
+  /**
+   * Says what providers answer: a text, JSON, a tool call or an embedding. The rules replace the earlier ones.
+   * @throws where a rule is malformed or names an unknown provider
+   */
+  script(rules: readonly ScriptRule[]): void;
   /** Ends the node and every request to it. Nothing stays behind. */
   stop(): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { UpstreamError } from '../node/upstream-error.js';
 import type { Behaviour } from '../upstreams/behaviour.js';
 import { responder } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
+import { parseScript, type ScriptRule } from '../upstreams/script.js';
 
 /** What a provider received: a completion or an embedding. */
 export interface ProviderRequest {
@@ -21,6 +22,7 @@ export interface HostedProviders {
   readonly requests: readonly ProviderRequest[];
   /** @param provider the id of one; default every provider */
   behave(behaviour: Behaviour, provider?: string): void;
+  script(rules: readonly ScriptRule[]): void;
 }
 
 interface Hosted {
@@ -96,6 +98,10 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     behave(behaviour, provider) {
       const chosen = provider === undefined ? [...providers.values()] : [providerOf(provider)];
       for (const { state } of chosen) state.behave(behaviour);
+    },
+    script(rules) {
+      const script = parseScript(rules, ids);
+      for (const { state } of providers.values()) state.script = script;
     },
     client: {
       open,

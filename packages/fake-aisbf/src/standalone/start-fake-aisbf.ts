@@ -125,6 +125,7 @@ export async function startFakeAisbf(options: FakeAisbfOptions = {}): Promise<Fa
     user: { name: USER.name, token: USER.token, models: [`user-provider/${USER.provider}`] },
     requests: () => [...providers.requests],
     behave: providers.behave,
+    script: providers.script,
     stop,
     [Symbol.asyncDispose]: stop,
   };

@@ -39,6 +39,8 @@ export const upstreamRequestSchema = z.object({
   path: z.string(),
   /** Null where the request names none. */
   model: z.string().nullable(),
+  /** The keys of its JSON body, which show what a node passed on. */
+  fields: z.array(z.string()),
   /** Milliseconds since the epoch. */
   at: z.number(),
 });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { behaviourSchema, dialectSchema, type ProviderReport } from './behaviour.js';
 import type { ProviderServer } from './provider-server.js';
 import type { ProviderState } from './provider-state.js';
+import { scriptSchema } from './script.js';
 
 export interface HostedProvider {
   readonly state: ProviderState;
@@ -35,6 +36,11 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
   app.put('/dialect', async (context) => {
     const { dialect } = z.object({ dialect: dialectSchema }).parse(await context.req.json());
     for (const { state } of providers.values()) state.dialect = dialect;
+    return context.body(null, 204);
+  });
+  app.put('/script', async (context) => {
+    const script = scriptSchema.parse(await context.req.json());
+    for (const { state } of providers.values()) state.script = script;
     return context.body(null, 204);
   });
   app.post('/heal', async (context) => {

@@ -5,6 +5,20 @@ const THOUGHT = '<think>\n好的, überlegen 🤔\n</think>\n\n';
 const FILTERS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
 const TOOL = { id: 'call_1', type: 'function' } as const;
 
+/** The answer is a call of the tool `name`. A stream sends the name first, then the arguments in pieces. */
+function toolCallForm(name: string, argumentsOf: (text: string) => string): OpenaiForm {
+  return {
+    finish: 'tool_calls',
+    message: (text) => ({ content: null, tool_calls: [{ ...TOOL, function: { name, arguments: argumentsOf(text) } }] }),
+    deltas: (text) => [
+      { content: null, tool_calls: [{ index: 0, ...TOOL, function: { name, arguments: '' } }] },
+      ...argumentsOf(text)
+        .split(/(?= )/)
+        .map((piece) => ({ tool_calls: [{ index: 0, function: { arguments: piece } }] })),
+    ],
+  };
+}
+
 /** How each dialect differs in OpenAI's protocol. */
 const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   plain: {},
@@ -12,16 +26,7 @@ const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   empty: { finish: 'length' },
   'think-tags': {},
   refusal: { message: (text) => ({ content: null, refusal: text }) },
-  'tool-calls': {
-    finish: 'tool_calls',
-    message: (text) => ({ content: null, tool_calls: [{ ...TOOL, function: { name: 'say', arguments: JSON.stringify({ text }) } }] }),
-    deltas: (text) => [
-      { content: null, tool_calls: [{ index: 0, ...TOOL, function: { name: 'say', arguments: '' } }] },
-      ...JSON.stringify({ text })
-        .split(/(?= )/)
-        .map((piece) => ({ tool_calls: [{ index: 0, function: { arguments: piece } }] })),
-    ],
-  },
+  'tool-calls': toolCallForm('say', (text) => JSON.stringify({ text })),
   'no-usage': { usage: () => undefined },
   'fractional-usage': {
     usage: (usage) => ({ ...usage, completion_tokens: usage.completion_tokens + 0.5, total_tokens: usage.total_tokens + 0.5 }),
@@ -39,8 +44,9 @@ const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
 
 const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({ model, response: text, done: true }) };
 
-export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama'): Protocol {
-  if (name === 'openai') return openaiIn(FORMS[dialect]);
+/** @param tool the tool that the answer calls, with its text as the arguments */
+export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
+  if (name === 'openai') return openaiIn({ ...FORMS[dialect], ...(tool === undefined ? {} : toolCallForm(tool, (text) => text)) });
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
 }
 

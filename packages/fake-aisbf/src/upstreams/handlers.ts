@@ -1,6 +1,8 @@
 import { getResponse, HttpResponse, http, type RequestHandler } from 'msw';
+import { chatAnswer } from './chat-answer.js';
 import { protocolIn, textIn, usageIn } from './dialects.js';
-import { firstChoice, readCompletion, toldToSay } from './prompt.js';
+import { embeddingList } from './embeddings.js';
+import { firstChoice, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { inPieces, type Protocol, type Said } from './response.js';
 
@@ -30,18 +32,20 @@ export function responder(state: ProviderState): (request: Request) => Promise<R
 }
 
 async function complete(state: ProviderState, request: Request, name: 'openai' | 'ollama'): Promise<Response> {
-  const { model, stream, text } = readCompletion(await request.json().catch(() => undefined));
+  const completion = readCompletion(await request.json().catch(() => undefined));
+  const { model, stream, text } = completion;
   const number = state.nextNumber();
   const refused = await waitedOrRefused(state, request);
   if (refused !== undefined) return refused;
   // Nobody lets a model choose routes that gives no usable text.
   const dialect = firstChoice(text) === undefined ? (state.dialect ?? 'plain') : 'plain';
-  const protocol = protocolIn(dialect, name);
+  const answer = chatAnswer(state, number, completion);
+  const protocol = protocolIn(dialect, name, answer.tool);
   const said: Said = {
     provider: state.name,
     number,
     model,
-    text: textIn(dialect, textFor(state, number, model, text)),
+    text: answer.tool === undefined ? textIn(dialect, answer.text) : answer.text,
     usage: usageIn(dialect, usageOf(state)),
   };
   const { kind } = state.behaviour;
@@ -54,17 +58,12 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
 }
 
 async function embed(state: ProviderState, request: Request): Promise<Response> {
-  const { model } = readCompletion(await request.json().catch(() => undefined));
+  const body: unknown = await request.json().catch(() => undefined);
   state.nextNumber();
   const refused = await waitedOrRefused(state, request);
   if (refused !== undefined) return refused;
   const { prompt } = usageOf(state);
-  return HttpResponse.json({
-    object: 'list',
-    model,
-    data: [{ object: 'embedding', index: 0, embedding: [0.1, 0.2] }],
-    usage: { prompt_tokens: prompt, total_tokens: prompt },
-  });
+  return HttpResponse.json({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
 /** What all kinds of completions share: slowness first, then an error status if one is set. */
@@ -78,15 +77,6 @@ async function waitedOrRefused(state: ProviderState, request: Request): Promise<
     { error: { message: `${state.name} answers ${status}`, type: 'upstream_error', code: status } },
     { status, headers: retryAfter === undefined ? {} : { 'retry-after': String(retryAfter) } },
   );
-}
-
-function textFor(state: ProviderState, number: number, model: string, prompt: string): string {
-  const choice = firstChoice(prompt);
-  if (choice === undefined && state.behaviour.kind === 'same-text') return state.behaviour.text ?? 'Certainly. Here is what you wanted.';
-  const told = toldToSay(prompt);
-  if (told !== undefined) return told;
-  if (choice === undefined) return `hello from ${state.name} n=${number} model=${model}`;
-  return `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>`;
 }
 
 function usageOf({ behaviour }: ProviderState): Said['usage'] {

@@ -7,3 +7,4 @@ export {
   type UpstreamRequest,
 } from './behaviour.js';
 export { ProviderState } from './provider-state.js';
+export { parseScript, type ScriptRule, scriptSchema } from './script.js';

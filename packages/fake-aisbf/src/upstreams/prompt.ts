@@ -1,24 +1,47 @@
 import { z } from 'zod';
 
+const toolSchema = z.looseObject({ function: z.looseObject({ name: z.string() }) });
+const toolChoiceSchema = z.union([z.enum(['auto', 'none', 'required']), toolSchema]).catch('auto');
+
 /** What of a completion request matters here, in Ollama's and in OpenAI's form alike. */
 const completionSchema = z.looseObject({
   model: z.string().catch(''),
   stream: z.boolean().catch(false),
   prompt: z.string().catch(''),
-  messages: z.array(z.looseObject({ content: z.unknown() })).catch([]),
+  messages: z.array(z.looseObject({ role: z.string().catch(''), content: z.unknown().optional() })).catch([]),
+  tools: z.array(toolSchema).catch([]),
+  tool_choice: toolChoiceSchema,
 });
 
 export interface Completion {
   readonly model: string;
   readonly stream: boolean;
   readonly text: string;
+  /** The names of the tools that the request offers. */
+  readonly tools: readonly string[];
+  readonly toolChoice: z.infer<typeof toolChoiceSchema>;
+  readonly endsWithToolResult: boolean;
+}
+
+const contentPartsSchema = z.array(z.looseObject({ text: z.string().catch('') }));
+
+function textOfContent(content: unknown): string {
+  if (typeof content === 'string') return content;
+  const parts = contentPartsSchema.safeParse(content);
+  return parts.success ? parts.data.map(({ text }) => text).join('\n') : JSON.stringify(content ?? '');
 }
 
 /** Reads a request's body; what it lacks is empty, since released nodes send what they like. */
 export function readCompletion(body: unknown): Completion {
-  const parsed = completionSchema.catch({ model: '', stream: false, prompt: '', messages: [] }).parse(body);
-  const contents = parsed.messages.map(({ content }) => (typeof content === 'string' ? content : JSON.stringify(content ?? '')));
-  return { model: parsed.model, stream: parsed.stream, text: [parsed.prompt, ...contents].join('\n') };
+  const { model, stream, prompt, messages, tools, tool_choice } = completionSchema.catch(() => completionSchema.parse({})).parse(body);
+  return {
+    model,
+    stream,
+    text: [prompt, ...messages.map(({ content }) => textOfContent(content))].join('\n'),
+    tools: tools.map((tool) => tool.function.name),
+    toolChoice: tool_choice,
+    endsWithToolResult: messages.at(-1)?.role === 'tool',
+  };
 }
 
 const LIST = /<aisbf_autoselect_list>(.*?)<\/aisbf_autoselect_list>/gs;

@@ -48,13 +48,12 @@ export function providerListener(state: ProviderState): RequestListener {
   const respond = responder(state);
   const response = async (request: Request): Promise<Response> => {
     const { pathname } = new URL(request.url);
-    const { model } = readCompletion(
-      await request
-        .clone()
-        .json()
-        .catch(() => undefined),
-    );
-    state.note({ path: pathname, model: model === '' ? null : model, at: Date.now() });
+    const body: unknown = await request
+      .clone()
+      .json()
+      .catch(() => undefined);
+    const { model } = readCompletion(body);
+    state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
     return respond(request);
   };
   // Its own Request and Response must not become everybody's: msw compares with the real ones.

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Behaviour, Dialect, UpstreamRequest } from './behaviour.js';
+import type { ScriptRule } from './script.js';
 
 const MAX_REQUESTS_KEPT = 1_000;
 const FOR_EVER_MS = 2 ** 31 - 1;
@@ -11,6 +12,7 @@ export class ProviderState {
   select: string | null = null;
   /** Left out: plain. */
   dialect?: Dialect;
+  script: readonly ScriptRule[] = [];
   #behaviour: Behaviour = { kind: 'answer' };
   #changed = new AbortController();
   #count = 0;

@@ -21,7 +21,7 @@ const BETWEEN_CHUNKS_MS = 50;
 
 export const sse = (data: unknown) => `data: ${typeof data === 'string' ? data : JSON.stringify(data)}\n\n`;
 const line = (data: unknown) => `${JSON.stringify(data)}\n`;
-const words = (text: string) => text.match(/\S+\s*/g) ?? [text];
+const words = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
 const seconds = () => Math.floor(Date.now() / 1000);
 
 /** Where a provider differs from the plainest form of OpenAI's protocol. */

@@ -6,8 +6,10 @@ import {
   type Behaviour,
   type Dialect,
   type ProviderReport,
+  parseScript,
   portsSchema,
   providerReportSchema,
+  type ScriptRule,
   type UpstreamRequest,
 } from 'fake-aisbf/upstreams';
 import { request } from 'undici';
@@ -23,6 +25,8 @@ export interface Upstreams {
   behave(name: string, behaviour: Behaviour): Promise<void>;
   /** The form of every provider's good responses. */
   speak(dialect: Dialect): Promise<void>;
+  /** Says what providers answer: a text, JSON, a tool call or an embedding. The rules replace the earlier ones, and outlast {@link revert}. */
+  script(rules: readonly ScriptRule[]): Promise<void>;
   /** What the provider answers when a node asks it to choose a model; null: the first model of the prompt's list. */
   select(name: string, modelId: string | null): Promise<void>;
   /** Completions (and embeddings) asked for so far. */
@@ -67,6 +71,7 @@ export async function startUpstreams(warden: Warden, names: readonly string[]): 
     },
     behave: async (name, behaviour) => void (await tell('PUT', `/providers/${name}/behaviour`, behaviour)),
     speak: async (dialect) => void (await tell('PUT', '/dialect', { dialect })),
+    script: async (rules) => void (await tell('PUT', '/script', parseScript(rules, names))),
     select: async (name, modelId) => void (await tell('PUT', `/providers/${name}/select`, { modelId })),
     count: async (name) => (await report(name)).count,
     requests: async (name) => (await report(name)).requests,

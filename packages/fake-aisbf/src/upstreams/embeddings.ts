@@ -1,0 +1,33 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import type { ProviderState } from './provider-state.js';
+import { embeddingSizeSchema, matchingRules } from './script.js';
+
+const DEFAULT_SIZE = 768;
+
+const requestSchema = z.looseObject({
+  model: z.string().catch(''),
+  input: z.union([z.array(z.string()), z.string().transform((text) => [text])]).catch(['']),
+  dimensions: embeddingSizeSchema.catch(DEFAULT_SIZE),
+  encoding_format: z.enum(['float', 'base64']).catch('float'),
+});
+
+/** Equal texts get equal vectors. The values are multiples of 1/128, which survive the 32-bit floats of base64 unchanged. */
+function vectorOf(text: string, size: number): readonly number[] {
+  return Array.from(createHash('shake128', { outputLength: size }).update(text).digest(), (byte) => byte / 128 - 1);
+}
+
+const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32Array(vector).buffer).toString('base64');
+
+/** The body of the response to an embeddings request, without its usage: one vector for each input. */
+export function embeddingList(state: ProviderState, body: unknown): object {
+  const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
+  const data = input.map((text, index) => {
+    const rule = matchingRules(state.script, { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
+    const wanted = rule?.embedding ?? { size: dimensions };
+    const vector = Array.isArray(wanted) ? wanted : vectorOf(text, wanted.size);
+    // OpenAI's SDKs ask for base64 unless they are told otherwise.
+    return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };
+  });
+  return { object: 'list', model, data };
+}

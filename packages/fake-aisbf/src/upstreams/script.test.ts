@@ -1,0 +1,129 @@
+import { describe, expect, test } from 'vitest';
+import { z } from 'zod';
+import { responder } from './handlers.js';
+import { ProviderState } from './provider-state.js';
+import { parseScript, type ScriptRule } from './script.js';
+
+function post(script: readonly ScriptRule[], path: string, body: object, provider = 'alpha'): Promise<Response> {
+  const state = new ProviderState(provider);
+  state.script = script;
+  return responder(state)(new Request(`http://provider.invalid${path}`, { method: 'POST', body: JSON.stringify(body) }));
+}
+
+const messageSchema = z.object({
+  content: z.string().nullish(),
+  tool_calls: z.array(z.object({ function: z.object({ name: z.string().optional(), arguments: z.string() }) })).default([]),
+});
+const choiceSchema = z.object({ finish_reason: z.string().nullable(), message: messageSchema.optional(), delta: messageSchema.optional() });
+
+/** Joins the chunks of a stream as a client does. A plain response is read as its only chunk. */
+function readAnswer(body: string) {
+  const chunks = body.match(/\{.*\}/g) ?? [];
+  const choices = chunks.flatMap((chunk) => z.object({ choices: z.array(choiceSchema) }).parse(JSON.parse(chunk)).choices);
+  const messages = choices.flatMap(({ message, delta }) => message ?? delta ?? []);
+  const calls = messages.flatMap(({ tool_calls }) => tool_calls.map((call) => call.function));
+  return {
+    finishReason: choices.at(-1)?.finish_reason,
+    content: messages.map(({ content }) => content ?? '').join(''),
+    tool: calls[0]?.name,
+    arguments: calls.map((call) => call.arguments).join(''),
+  };
+}
+
+const asking = (content: string) => ({ model: 'm1', messages: [{ role: 'user', content }] });
+const tools = ['refund', 'get_order'].map((name) => ({ type: 'function', function: { name, parameters: { type: 'object' } } }));
+
+describe.each(['plain', 'streamed'])('a %s chat', (form) => {
+  async function chat(script: readonly ScriptRule[], request: object, provider?: string) {
+    const response = await post(script, '/v1/chat/completions', { ...request, stream: form === 'streamed' }, provider);
+    return readAnswer(await response.text());
+  }
+
+  test('gets the text of the first rule whose conditions it meets', async () => {
+    const script = [
+      { when: { provider: 'beta', contains: 'order' }, text: 'Refused.' },
+      { when: { model: 'm2' }, text: 'Other.' },
+      { when: { contains: 'order' }, text: '\nIt ships.' },
+    ];
+    expect((await chat(script, asking('Where is my order? [a1]'))).content).toBe('\nIt ships.');
+    expect((await chat(script, asking('Where is my order? [a1]'), 'beta')).content).toBe('Refused.');
+    expect((await chat(script, asking('Hello'))).content).toBe('hello from alpha n=1 model=m1');
+  });
+
+  test('gets JSON as its text', async () => {
+    expect((await chat([{ json: { ok: true } }], asking('Hello'))).content).toBe('{"ok":true}');
+  });
+
+  const getOrder = [{ toolCall: { name: 'get_order', arguments: { id: 'a b' } } }, { text: 'Sorry.' }];
+
+  test('gets a call of a tool that it offers', async () => {
+    expect(await chat(getOrder, { ...asking('Hello'), tools })).toMatchObject({
+      finishReason: 'tool_calls',
+      tool: 'get_order',
+      arguments: '{"id":"a b"}',
+    });
+  });
+
+  test.each([
+    ['offers no tool', {}],
+    ['forbids calls', { tools, tool_choice: 'none' }],
+    ['ends with the result of a call', { tools, messages: [{ role: 'tool', tool_call_id: 'call_1', content: 'shipped' }] }],
+  ])('gets no call if it %s', async (_name, fields) => {
+    expect(await chat(getOrder, { ...asking('Hello'), ...fields })).toMatchObject({
+      finishReason: 'stop',
+      content: 'Sorry.',
+    });
+  });
+
+  test.each([
+    ['required', 'refund'],
+    [{ type: 'function', function: { name: 'get_order' } }, 'get_order'],
+  ])('with the tool_choice %j gets a call of %s without a script', async (tool_choice, name) => {
+    expect((await chat([], { ...asking('Hello'), tools, tool_choice })).tool).toBe(name);
+  });
+});
+
+test("a script applies in Ollama's protocol, but not to an autoselect's question", async () => {
+  const generate = async (prompt: string) => (await post([{ text: 'Scripted.' }], '/api/generate', { prompt })).json();
+  expect(await generate('Hello')).toMatchObject({ response: 'Scripted.' });
+  expect(await generate('<aisbf_autoselect_list><model_id>quick</model_id></aisbf_autoselect_list>')).toMatchObject({
+    response: '<aisbf_model_autoselection>quick</aisbf_model_autoselection>',
+  });
+});
+
+describe('embeddings', () => {
+  const listSchema = z.object({ data: z.array(z.object({ embedding: z.array(z.number()).or(z.string()) })) });
+  async function embed(script: readonly ScriptRule[], request: object) {
+    const response = await post(script, '/v1/embeddings', { model: 'embed', ...request });
+    return listSchema.parse(await response.json()).data.map(({ embedding }) => embedding);
+  }
+
+  test('have 768 values that depend on the input alone', async () => {
+    const [first, second, third] = await embed([], { input: ['a', 'b', 'a'] });
+    expect(first).toHaveLength(768);
+    expect(second).not.toEqual(first);
+    expect(third).toEqual(first);
+  });
+
+  test('are 32-bit floats in base64 on request', async () => {
+    expect(await embed([{ embedding: [0.5, 1] }], { input: 'a', encoding_format: 'base64' })).toEqual(['AAAAPwAAgD8=']);
+  });
+
+  test('have the scripted values or size, else the requested dimensions', async () => {
+    const script = [
+      { when: { contains: 'a' }, embedding: [0.5, 1] },
+      { when: { contains: 'b' }, embedding: { size: 3 } },
+    ];
+    const vectors = await embed(script, { input: ['a', 'b', 'c'], dimensions: 4 });
+    expect(vectors[0]).toEqual([0.5, 1]);
+    expect(vectors.map(({ length }) => length)).toEqual([2, 3, 4]);
+  });
+});
+
+test.each([
+  [[{ text: 'a', json: 1 }], 'script[0]: a rule needs exactly one of text, json, toolCall, embedding'],
+  [[{ when: { prompt: 'a' }, text: 'a' }], 'script[0].when: Unrecognized key: "prompt"'],
+  [[{ when: { provider: 'omega' }, text: 'a' }], 'there is no provider omega. Please use one of alpha.'],
+])('the script %j is rejected', (script, message) => {
+  expect(() => parseScript(script, ['alpha'])).toThrow(message);
+});

@@ -1,0 +1,58 @@
+import { z } from 'zod';
+
+const MAX_EMBEDDING_SIZE = 16_384;
+const ANSWERS = ['text', 'json', 'toolCall', 'embedding'] as const;
+
+const conditionSchema = z.strictObject({
+  provider: z.string().optional(),
+  /** The model as the provider receives it, without the provider's prefix. */
+  model: z.string().optional(),
+  /** A part of any message of a chat, or of the input of an embedding. */
+  contains: z.string().optional(),
+});
+
+export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
+
+const ruleSchema = z
+  .strictObject({
+    when: conditionSchema.optional(),
+    text: z.string().optional(),
+    /** The answer's text is this value as JSON. */
+    json: z.json().optional(),
+    toolCall: z.strictObject({ name: z.string(), arguments: z.record(z.string(), z.json()).optional() }).optional(),
+    embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
+  })
+  .refine((rule) => ANSWERS.filter((key) => rule[key] !== undefined).length === 1, {
+    error: `a rule needs exactly one of ${ANSWERS.join(', ')}`,
+  });
+
+/** What providers answer. The first rule that fits a request decides; a request that no rule fits gets the default answer. */
+export const scriptSchema = z.array(ruleSchema);
+export type ScriptRule = z.infer<typeof ruleSchema>;
+
+interface ReceivedRequest {
+  readonly provider: string;
+  readonly model: string;
+  readonly text: string;
+}
+
+/** The rules whose condition the request meets, in their order. */
+export function matchingRules(script: readonly ScriptRule[], { provider, model, text }: ReceivedRequest): readonly ScriptRule[] {
+  return script.filter(
+    ({ when = {} }) => (when.provider ?? provider) === provider && (when.model ?? model) === model && text.includes(when.contains ?? ''),
+  );
+}
+
+/** @throws where a rule is malformed or names a provider that is not among `providers`. */
+export function parseScript(script: unknown, providers: readonly string[]): readonly ScriptRule[] {
+  const parsed = scriptSchema.safeParse(script);
+  if (!parsed.success) {
+    const problems = parsed.error.issues.map(({ path, message }) => `${z.core.toDotPath(['script', ...path])}: ${message}`);
+    throw new Error(`Failed to script the providers: ${problems.join('; ')}. Please correct the rules.`, { cause: parsed.error });
+  }
+  const unknown = parsed.data.map(({ when }) => when?.provider).find((id) => id !== undefined && !providers.includes(id));
+  if (unknown !== undefined) {
+    throw new Error(`Failed to script the providers: there is no provider ${unknown}. Please use one of ${providers.join(', ')}.`);
+  }
+  return parsed.data;
+}
