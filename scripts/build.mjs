@@ -46,6 +46,7 @@ const BUNDLED = [
   'prom-client',
   'proper-lockfile',
   'semver',
+  'tinyglobby',
   'wrap-ansi',
   'yaml',
   'zod',

@@ -217,6 +217,9 @@ export function clusterSchema(sources: ValueSources) {
     ),
     routes: z.array(route).default([]),
     consistency: z.array(consistencyItem).default([]),
+    specs: optional(z.union([text, z.array(z.union([text, z.looseObject({})]))])).describe(
+      'Folders, files and globs of spec files, relative to this file, or specs in place. "!PATH" excludes files.',
+    ),
     limits: limits.prefault({}),
     allow: z.array(z.enum(['mutates', 'spends', 'harm'])).default([]),
     require: optional(z.array(id)),

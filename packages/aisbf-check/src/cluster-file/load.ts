@@ -14,7 +14,7 @@ import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
 import { withWrittenKeys } from './written-keys.js';
 import { valueLimitProblem } from './yaml-limits.js';
-import { readYaml } from './yaml-source.js';
+import { readYaml, type YamlSource } from './yaml-source.js';
 import { type Finding, findingsOf } from './zod-problems.js';
 
 const outline = z.looseObject({ require: z.array(z.unknown()).catch([]) });
@@ -60,7 +60,7 @@ export interface ParseOptions {
 }
 
 /**
- * Reads, checks and resolves a cluster file.
+ * Reads, checks and resolves a cluster file, and the specs that it names.
  * @param checks ids that its `require` may name; left out: any
  * @param warn told of what is probably a mistake and does not stop a run
  * @throws {ClusterFileError} with all problems of the file at once, or that it cannot be read
@@ -80,15 +80,22 @@ export async function loadCluster(
       summary: `Failed to read the cluster file ${path}: ${whyUnreadable(cause)}. Please name a readable file (--cluster FILE).`,
     });
   }
-  return parseCluster(text, { file: path, env, readFile: readTokenText, checks, warn });
+  const source = readYaml(text);
+  const { cluster, hasSpecs } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
+  if (!hasSpecs) return cluster;
+  const { loadSpecs } = await import('../specs/file/load-specs.js');
+  return { ...cluster, specs: await loadSpecs(path, source, cluster, warn) };
 }
 
 /**
- * The same on a text, touching nothing but what it is given.
+ * The same on a text, touching nothing but what it is given. So it loads no specs.
  * @throws {ClusterFileError} with all problems, in the order in which they stand in the file
  */
 export function parseCluster(text: string, options: ParseOptions): Cluster {
-  const source = readYaml(text);
+  return readCluster(readYaml(text), options).cluster;
+}
+
+function readCluster(source: YamlSource, options: ParseOptions): { readonly cluster: Cluster; readonly hasSpecs: boolean } {
   if (source.broken) throw new ClusterFileError(options.file, source.problems);
   const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
   const schema = clusterSchema(sources);
@@ -108,7 +115,7 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   if (parsed.success && problems.length === 0) {
     const doubts = [...unknown, ...sameAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const doubt of problemsIn(source, doubts)) options.warn?.(doubt);
-    return withWrittenKeys(resolved(parsed.data, sources), source.value);
+    return { cluster: withWrittenKeys(resolved(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
   }
   throw new ClusterFileError(options.file, problems);
 }
@@ -117,7 +124,7 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
 const ANY_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
 
 /** Tokens and accounts stand in one list of the file, and are two kinds of things to everybody else. */
-function resolved({ identities: listed, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
+function resolved({ identities: listed, specs: _specs, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
   const identities = listed.flatMap(({ kind, token = ANY_TOKEN, password: _, ...one }): readonly Identity[] =>
     kind === 'dashboard' ? [] : [{ ...one, kind, token }],
   );

@@ -2,6 +2,8 @@ import { runnable } from '../model/runnable.js';
 
 /** One thing that is wrong with a cluster file, with the place where it stands. Lines and columns count from 1. */
 export interface Problem {
+  /** The spec file that has the problem. It is left out for the cluster file's other keys. */
+  readonly file?: string;
   readonly line: number;
   readonly column: number;
   /** The key as a person would say it, e.g. `nodes[1].url`; empty for the file as a whole. */
@@ -27,7 +29,8 @@ export class ClusterFileError extends Error {
 }
 
 /** `cluster.yaml:2:11 require[0]: no check has the id ...`. */
-export function placed({ line, column, path, message }: Problem, file: string): string {
+export function placed(problem: Problem, clusterFile: string): string {
+  const { file = clusterFile, line, column, path, message } = problem;
   return `${file}:${line}:${column}${path === '' ? '' : ` ${path}${message.startsWith('is missing') ? '' : ':'}`} ${message}`;
 }
 

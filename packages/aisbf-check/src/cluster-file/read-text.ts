@@ -25,22 +25,27 @@ export async function readConfigurationBytes(path: string): Promise<Buffer> {
 /** The text of a configuration file, as editors and shells save it. @throws where it is unreadable or too large */
 export const readConfigurationText = async (path: string): Promise<string> => decodeText(await readConfigurationBytes(path));
 
-/** The bytes of a token, password or key file. @throws where it is unreadable or too large */
-export function readSecretBytes(path: string): Buffer {
+function readAtMost(path: string, maxBytes: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
-    const buffer = Buffer.allocUnsafe(MAX_SECRET_FILE_BYTES + 1);
+    const buffer = Buffer.allocUnsafe(maxBytes + 1);
     let length = 0;
     while (length < buffer.length) {
       const read = readSync(descriptor, buffer, length, buffer.length - length, null);
       if (read === 0) return buffer.subarray(0, length);
       length += read;
     }
-    throw new FileTooLarge(MAX_SECRET_FILE_BYTES);
+    throw new FileTooLarge(maxBytes);
   } finally {
     closeSync(descriptor);
   }
 }
+
+/** The bytes of a token, password or key file. @throws where it is unreadable or too large */
+export const readSecretBytes = (path: string): Buffer => readAtMost(path, MAX_SECRET_FILE_BYTES);
+
+/** The bytes of a file that a spec names: a JSON Schema or an upload. @throws where it is unreadable or too large */
+export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MAX_CONFIGURATION_BYTES);
 
 /** A token file's text. Tokens are ASCII, so other encodings are read as they are. @throws where it is unreadable or too large */
 export function readTokenText(path: string): string {

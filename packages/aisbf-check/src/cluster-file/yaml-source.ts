@@ -32,6 +32,8 @@ export interface YamlSource {
   /** Where the value at `path` stands; of a missing one, the deepest part that is there. */
   valueAt(path: Path): SourcePosition;
   keyAt(path: Path): SourcePosition;
+  /** The text of a line, without its line break. */
+  lineText(line: number): string;
 }
 
 /** Own words for what the YAML library finds: its own quote the text, and the text may hold what must not be quoted. */
@@ -96,6 +98,7 @@ const refused = (problem: Problem): YamlSource => ({
   problems: [problem],
   valueAt: () => problem,
   keyAt: () => problem,
+  lineText: () => '',
 });
 
 export function readYaml(written: string): YamlSource {
@@ -173,6 +176,7 @@ export function readYaml(written: string): YamlSource {
     problems,
     valueAt: (path) => walk(path).value,
     keyAt: (path) => walk(path).key,
+    lineText: (line) => text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]).trimEnd(),
   };
 }
 

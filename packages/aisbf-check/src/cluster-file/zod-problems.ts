@@ -11,11 +11,11 @@ export interface Finding {
 }
 
 /** Every issue in the words of a cluster file's author. Messages never quote values, as a value may be a secret. */
-export function findingsOf(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, value: unknown): readonly Finding[] {
-  return issues.flatMap((issue) => findingsOfIssue(issue, schema, value));
+export function findingsOf(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, value: unknown, isWholeFile = true): readonly Finding[] {
+  return issues.flatMap((issue) => findingsOfIssue(issue, schema, value, isWholeFile));
 }
 
-function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown): readonly Finding[] {
+function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown, isWholeFile: boolean): readonly Finding[] {
   const path = issue.path.filter((step) => typeof step !== 'symbol');
   switch (issue.code) {
     case 'unrecognized_keys': {
@@ -35,7 +35,7 @@ function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkn
         {
           path,
           at: 'value',
-          message: `${path.length === 0 ? 'the file ' : ''}must be ${article(issue.expected)}, not ${article(kindOf(found))}${hint}`,
+          message: `${isWholeFile && path.length === 0 ? 'the file ' : ''}must be ${article(issue.expected)}, not ${article(kindOf(found))}${hint}`,
         },
       ];
     }
@@ -56,7 +56,7 @@ function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkn
           },
         ];
       }
-      return nearest.flatMap((inner) => findingsOfIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value));
+      return nearest.flatMap((inner) => findingsOfIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile));
     }
     default:
       return [{ path, at: 'value', message: issue.message }];
@@ -94,6 +94,7 @@ function schemaAt(schema: z.core.$ZodType, path: Path): z.core.$ZodType | undefi
   const bare = unwrap(schema);
   if (step === undefined) return bare;
   if (bare instanceof z.ZodArray) return schemaAt(bare.element, rest);
+  if (bare instanceof z.ZodRecord) return schemaAt(bare.valueType, rest);
   if (bare instanceof z.ZodObject) {
     const inner: z.core.$ZodType | undefined = bare.shape[String(step)];
     return inner === undefined ? undefined : schemaAt(inner, rest);
@@ -123,6 +124,7 @@ const kindOf = (value: unknown): string => (value === null ? 'null' : Array.isAr
 
 const WORDS: Readonly<Record<string, string>> = {
   object: 'a map (key: value)',
+  record: 'a map (key: value)',
   array: 'a list',
   string: 'a string',
   number: 'a number',

@@ -1,0 +1,30 @@
+import { posix } from 'node:path';
+
+/** The path as a node routes it: without the query, percent-decoded, and without dot segments or extra slashes. */
+export function routedPath(path: string): string {
+  const decoded = path
+    .replace(/[?#].*/s, '')
+    .replace(/%([0-7][0-9a-f])/gi, (_escape, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
+  return posix.resolve('/', decoded.replaceAll('\\', '/'));
+}
+
+/** Nearly every POST below these prefixes is passed on to a provider (docs/internals/aisbf 1.8). */
+const INFERENCE_PREFIX = /^\/(api\/v1|v1|api\/u\/[^/]+|api\/audio|api\/images|dashboard\/api\/studio)\//i;
+/** These paths are below the same prefixes, but they only store configuration. */
+const CONFIGURATION =
+  /\/(function-bindings\/[^/]+|pipelines\/custom(\/[^/]+)?)$|^\/api\/u\/[^/]+\/(providers|rotations|autoselects)(\/|$)/i;
+const INFERENCE_SUFFIX = /\/(completions|embeddings)$/i;
+/** `POST /api/PROVIDER` is a chat as well. */
+const PROVIDER_PATH = /^\/api\/(?!subscriptions$)[^/]+$/i;
+
+/** Whether a POST to this path reaches a provider. A `{{variable}}` in the path counts as one segment of any name. */
+export function isInferencePath(path: string): boolean {
+  const routed = routedPath(path);
+  return INFERENCE_SUFFIX.test(routed) || PROVIDER_PATH.test(routed) || (INFERENCE_PREFIX.test(routed) && !CONFIGURATION.test(routed));
+}
+
+/** Whether a request reaches a provider. MCP has one path for all tools, so the body tells whether the tool is a chat. */
+export function isInferenceRequest(method: string, path: string, body = ''): boolean {
+  if (method !== 'POST') return false;
+  return isInferencePath(path) || (/^\/mcp(\/|$)/i.test(routedPath(path)) && /"name"\s*:\s*"(user_)?chat_completion"/.test(body));
+}

@@ -1,0 +1,51 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { usernameOf } from './cluster-names.js';
+import type { Field } from './field.js';
+import { RUN_VARIABLES, variablesIn } from './variables.js';
+
+/** What the variables of one step can refer to. */
+export interface VariableScope {
+  readonly cluster: Cluster;
+  readonly identities: readonly string[];
+  /** The names that earlier steps have captured. */
+  readonly captured: ReadonlySet<string>;
+  /** The names that any step of the spec captures. */
+  readonly allCaptures: ReadonlySet<string>;
+  readonly eachNames: readonly string[];
+}
+
+function variableProblem(name: string, { cluster, identities, captured, allCaptures, eachNames }: VariableScope): string | undefined {
+  if (captured.has(name)) return undefined;
+  if (allCaptures.has(name)) return `{{${name}}} is used before it is set: only a later step can use a capture`;
+  if (name === 'username') {
+    const nameless = identities.find((identity) => usernameOf(identity, cluster) === undefined);
+    return nameless === undefined ? undefined : `{{username}} needs an identity with a username, and ${nameless} has none`;
+  }
+  if (name === 'cachePrefix' || name === 'responsePrefix') {
+    return cluster.redis === undefined ? `{{${name}}} needs redis in the cluster file` : undefined;
+  }
+  if (RUN_VARIABLES.includes(name)) return undefined;
+  const known = [...eachNames, ...captured, ...RUN_VARIABLES];
+  return `unknown variable {{${name}}}${didYouMean(name, known) || `; use one of ${known.join(', ')}`}`;
+}
+
+/** Reports every variable in the keys and texts of a field that will have no value in the run. */
+export function checkVariables(field: Field, scope: VariableScope): void {
+  const problemsIn = (text: string): readonly string[] => variablesIn(text).flatMap((name) => variableProblem(name, scope) ?? []);
+  if (typeof field.value === 'string') {
+    for (const problem of problemsIn(field.value)) field.fail(problem);
+    const dotted = /\{\{\s*(\w+)\.[\w.]+\s*\}\}/.exec(field.value)?.[1];
+    if (dotted !== undefined && (scope.eachNames.includes(dotted) || scope.allCaptures.has(dotted))) {
+      field.fail(`a variable has no fields: give each value of {{${dotted}}} a variable of its own`);
+    }
+    if (/\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value))
+      field.warn('environment variables are not expanded in specs, so this text is used as it is');
+  } else if (Array.isArray(field.value)) {
+    for (const item of field.items) checkVariables(item, scope);
+  }
+  for (const key of field.keys) {
+    for (const problem of problemsIn(key)) field.get(key).failKey(problem);
+    checkVariables(field.get(key), scope);
+  }
+}

@@ -1,0 +1,63 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { NOBODY, type SpecTargets, type StepTargets } from '../../model/spec.js';
+import type { Field } from './field.js';
+
+const BALANCER = 'balancer';
+const MAX_LISTED_NAMES = 10;
+
+/** The nearest name, or else the first few names. */
+function suggest(written: string, names: readonly string[]): string {
+  const listed = names.slice(0, MAX_LISTED_NAMES).join(', ');
+  return didYouMean(written, names) || `; use one of ${listed}${names.length > MAX_LISTED_NAMES ? ', ...' : ''}`;
+}
+
+/** Returns the names of a field that holds one or a list, and reports those for which `problemOf` has a message. */
+function readNames(field: Field, problemOf: (name: string) => string | undefined): readonly string[] {
+  const names = new Set<string>();
+  for (const item of field.items) {
+    if (typeof item.value !== 'string') continue;
+    const problem = names.has(item.value) ? `${item.value} is listed twice` : problemOf(item.value);
+    if (problem === undefined) names.add(item.value);
+    else item.fail(problem);
+  }
+  return [...names];
+}
+
+const accountsOf = ({ identities, dashboards = [] }: Cluster) => [...identities, ...dashboards];
+
+export const usernameOf = (identity: string, cluster: Cluster): string | undefined =>
+  accountsOf(cluster).find(({ id }) => id === identity)?.username;
+
+export function readIdentities(field: Field, cluster: Cluster): readonly string[] {
+  const known = [...accountsOf(cluster).map(({ id }) => id), NOBODY];
+  return readNames(field, (name) => (known.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, known)}`));
+}
+
+/** Reads ids of nodes, `balancer` and keywords. A keyword in a list, such as `[nodes, balancer]`, is written out. */
+function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]): readonly string[] {
+  const nodes = cluster.nodes.map(({ id }) => id);
+  const known = [...keywords, 'nodes', BALANCER, ...nodes];
+  const names = readNames(field, (name) => {
+    if (nodes.includes(name)) return undefined;
+    if (name === BALANCER && cluster.entry === undefined) return 'the cluster file declares no balancer: add entry there';
+    if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
+    if (known.includes(name)) return undefined;
+    if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can say it`;
+    return `no node has the id ${name}${suggest(name, known)}`;
+  });
+  return names.length > 1 ? [...new Set(names.flatMap((name) => (name === 'nodes' ? nodes : [name])))] : names;
+}
+
+export function readSpecTargets(field: Field, cluster: Cluster): SpecTargets {
+  const names = readTargets(field, cluster, ['all']);
+  const [first = 'all'] = names;
+  return first === 'all' || first === 'nodes' ? first : names;
+}
+
+export function readStepTargets(field: Field, cluster: Cluster): StepTargets {
+  const names = readTargets(field, cluster, ['same', 'others', 'all']);
+  const [first = 'same'] = names;
+  if (first === 'all') return cluster.entry === undefined ? 'nodes' : [...cluster.nodes.map(({ id }) => id), BALANCER];
+  return first === 'same' || first === 'others' || first === 'nodes' ? first : names;
+}

@@ -1,0 +1,30 @@
+import type { Field } from './field.js';
+import { eachSchema } from './spec-schema.js';
+import { type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
+
+/** The most specs of one cluster, after `each` is expanded. */
+export const MAX_SPECS = 20_000;
+
+function checkNames(field: Field): void {
+  for (const name of field.keys) {
+    if (!VARIABLE_NAME.test(name)) field.get(name).failKey('not a valid variable name: use letters, digits and _');
+    if (RUN_VARIABLES.includes(name)) field.get(name).failKey(`{{${name}}} has a value already: choose another name`);
+  }
+}
+
+/** The variables for each spec that `each` makes. A spec without `each` is made once, and one with an invalid `each` is not made. */
+export function combinationsOf(each: Field): readonly Bindings[] {
+  if (!each.exists) return [new Map()];
+  const written = each.read(eachSchema);
+  if (written === undefined) return [];
+  for (const field of each.items) checkNames(field);
+  if (Array.isArray(written)) return written.map((row) => new Map(Object.entries(row)));
+
+  const variables = Object.entries(written);
+  const count = variables.reduce((product, [, values]) => product * values.length, 1);
+  if (count > MAX_SPECS) return each.fail(`makes ${count} specs, which exceeds the limit of ${MAX_SPECS}`) ?? [];
+  return variables.reduce<readonly Bindings[]>(
+    (combinations, [name, values]) => combinations.flatMap((bound) => values.map((value) => new Map([...bound, [name, value]]))),
+    [new Map()],
+  );
+}

@@ -1,0 +1,100 @@
+import type { z } from 'zod';
+import type { Path } from '../../cluster-file/yaml-source.js';
+import { findingsOf } from '../../cluster-file/zod-problems.js';
+import type { SourceLocation } from '../../model/spec.js';
+import type { SpecSource } from './spec-source.js';
+import { type Bindings, fillText, fillValue, isMap } from './variables.js';
+
+const NO_BINDINGS: Bindings = new Map();
+
+function childOf(parent: unknown, key: string | number): unknown {
+  if (Array.isArray(parent)) return parent[Number(key)];
+  return isMap(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined;
+}
+
+/** A value of a spec file that knows where it was written. Readers report a mistake on it and go on, so that all mistakes are found at once. */
+export class Field {
+  /**
+   * @param value the value with the variables of `each` filled in; undefined if the key is missing
+   * @param written the value as it stands in the file
+   */
+  constructor(
+    readonly source: SpecSource,
+    readonly path: Path,
+    readonly value: unknown,
+    private readonly written: unknown = value,
+    private readonly bindings: Bindings = NO_BINDINGS,
+  ) {}
+
+  get exists(): boolean {
+    return this.value !== undefined;
+  }
+
+  get location(): SourceLocation {
+    return this.source.locate(this.path);
+  }
+
+  get keys(): readonly string[] {
+    return isMap(this.value) ? Object.keys(this.value) : [];
+  }
+
+  /** The items of a list. Any other value counts as a list of one. */
+  get items(): readonly Field[] {
+    if (Array.isArray(this.value)) return this.value.map((_item, index) => this.get(index));
+    return this.exists ? [this] : [];
+  }
+
+  get(key: string | number): Field {
+    const mayBeFilledIn = this.bindings.size > 0 && isMap(this.written) && !Object.hasOwn(this.written, key);
+    const writtenKey = (mayBeFilledIn ? Object.keys(this.written).find((name) => fillText(name, this.bindings) === key) : key) ?? key;
+    return new Field(this.source, [...this.path, writtenKey], childOf(this.value, key), childOf(this.written, writtenKey), this.bindings);
+  }
+
+  /** This field if it exists, otherwise the fallback. */
+  or(fallback: Field): Field {
+    return this.exists || !fallback.exists ? this : fallback;
+  }
+
+  filledWith(bindings: Bindings): Field {
+    return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
+  }
+
+  /** Reports a mistake in the value. It returns undefined, so that a reader can give up with `return field.fail(...)`. */
+  fail(message: string): undefined {
+    this.source.errors.push({ path: this.path, at: 'value', message });
+  }
+
+  failKey(message: string): undefined {
+    this.source.errors.push({ path: this.path, at: 'key', message });
+  }
+
+  warn(message: string): void {
+    this.source.warnings.push({ path: this.path, at: 'key', message });
+  }
+
+  /** Returns the value if it fits the schema. Otherwise it reports why not. */
+  read<T>(schema: z.ZodType<T>): T | undefined {
+    const parsed = schema.safeParse(this.value);
+    if (parsed.success) return parsed.data;
+    this.report(parsed.error.issues, schema);
+    return undefined;
+  }
+
+  /** Reads a map whose keys are all optional. Invalid keys are reported and left out, and the valid ones are returned. */
+  readValidKeys<T>(schema: z.ZodType<T>): T | undefined {
+    const parsed = schema.safeParse(this.value);
+    if (parsed.success) return parsed.data;
+    const { issues } = parsed.error;
+    this.report(issues, schema);
+    if (!isMap(this.value)) return undefined;
+    const invalid = new Set(issues.flatMap((issue) => issue.path[0] ?? (issue.code === 'unrecognized_keys' ? issue.keys : [])));
+    return schema.safeParse(Object.fromEntries(Object.entries(this.value).filter(([key]) => !invalid.has(key)))).data;
+  }
+
+  private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {
+    for (const { path, at, message } of findingsOf(issues, schema, this.value, this.path.length === 0)) {
+      const field = path.reduce<Field>((parent, key) => parent.get(key), this);
+      this.source.errors.push({ path: field.path, at, message });
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import { statSync } from 'node:fs';
+import { relative, resolve, sep } from 'node:path';
+import { globSync, isDynamicPattern } from 'tinyglobby';
+
+/** A folder may hold JSON Schemas and uploads beside the specs, so only its YAML files count. */
+const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
+
+/** The path as messages and records show it: relative to the working directory, with forward slashes. */
+export const displayPath = (path: string): string => relative(process.cwd(), path).replaceAll(sep, '/');
+
+function kindOf(path: string): 'folder' | 'file' | undefined {
+  try {
+    return statSync(path).isDirectory() ? 'folder' : 'file';
+  } catch {
+    // The entry may be a glob. If it matches nothing either, the caller reports that.
+    return undefined;
+  }
+}
+
+/** The absolute paths of the files that a folder, a file or a glob stands for, in alphabetical order. */
+export function filesOfEntry(entry: string, folder: string): readonly string[] {
+  const pattern = entry.replaceAll('\\', '/');
+  const path = resolve(folder, pattern);
+  const kind = kindOf(path);
+  if (kind === 'file') return [path];
+  if (kind === undefined && !isDynamicPattern(pattern)) return [];
+  const options = { absolute: true, expandDirectories: false, ignore: ['**/node_modules/**'] };
+  const found = kind === 'folder' ? globSync(YAML_FILES, { ...options, cwd: path }) : globSync(pattern, { ...options, cwd: folder });
+  return found.map((file) => resolve(file)).sort();
+}

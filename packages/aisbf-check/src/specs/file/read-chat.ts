@@ -1,0 +1,34 @@
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { model as modelName } from '../../cluster-file/leaves.js';
+import type { ChatAction } from '../../model/spec.js';
+import type { Field } from './field.js';
+import { chatSchema, stepSchema } from './spec-schema.js';
+import { variablesIn } from './variables.js';
+
+const KNOWN_FIELDS = Object.keys(chatSchema.shape);
+
+/** A field that nodes drop is still sent, because applications send it too. A misspelt or misplaced key is a mistake. */
+function checkOtherField(field: Field, key: string): void {
+  const guess = didYouMean(key, KNOWN_FIELDS);
+  if (guess !== '') field.failKey(`unknown key${guess}`);
+  else if (Object.hasOwn(stepSchema.shape, key)) field.failKey('belongs beside chat, not inside it');
+  else
+    field.warn(
+      `released nodes drop this field, so no provider sees it; they pass on ${KNOWN_FIELDS.filter((name) => name !== 'prompt').join(', ')}`,
+    );
+}
+
+export function readChat(chat: Field): ChatAction | undefined {
+  const written = chat.readValidKeys(chatSchema);
+  if (written === undefined) return undefined;
+  for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) checkOtherField(chat.get(key), key);
+  const lacks = (...keys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, keys) === '');
+  if (lacks('model')) chat.get('model').fail('is missing: which route does the chat call?');
+  if (lacks('prompt', 'messages')) chat.get('prompt').fail('is missing: add prompt or messages');
+  if (chat.get('prompt').exists && chat.get('messages').exists) chat.get('prompt').failKey('write prompt or messages, not both');
+
+  const { model, prompt, ...fields } = written;
+  if (model === undefined) return undefined;
+  if (variablesIn(model).length === 0) chat.get('model').read(modelName);
+  return { kind: 'chat', model, fields: prompt === undefined ? fields : { messages: [{ role: 'user', content: prompt }], ...fields } };
+}

@@ -1,0 +1,122 @@
+import { headerName } from '../../cluster-file/leaves.js';
+import { judgedSchemaNames } from '../../contracts/schemas.js';
+import type { Assertion, Expected, Matcher, StatusPattern } from '../../model/spec.js';
+import type { Field } from './field.js';
+import { checkExpression, readExpressionMatchers, readListMatcher, readMatcher } from './read-matcher.js';
+import { readJsonSchema } from './referenced-files.js';
+import { expectSchema } from './spec-schema.js';
+
+/** The kinds of steps that differ in what can be expected of them. */
+export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
+
+const HTTP_KEYS = ['status', 'headers', 'json', 'body', 'schema', 'maxLatencyMs', 'sameOnAllNodes'];
+const ANSWER_KEYS = ['content', 'contentSchema', 'toolCall', 'finishReason', 'servedBy', 'maxFirstTokenMs', 'maxTokens'];
+
+const KEYS_BY_KIND: Readonly<Record<StepKind, readonly string[]>> = {
+  chat: [...HTTP_KEYS, ...ANSWER_KEYS, 'refused'],
+  request: HTTP_KEYS,
+  sql: ['rows', 'json', 'schema', 'maxLatencyMs'],
+  'redis scan': ['keys', 'json', 'schema', 'maxLatencyMs'],
+  'redis ttl': ['ttl', 'maxLatencyMs'],
+};
+
+const STATUS_CLASSES = ['1xx', '2xx', '3xx', '4xx', '5xx'] as const;
+const statusPattern = (written: string | number): StatusPattern =>
+  STATUS_CLASSES.find((name) => name === String(written).toLowerCase()) ?? Number(written);
+
+const listOf = <T>(value: T | T[] | undefined): readonly T[] => (Array.isArray(value) ? value : value === undefined ? [] : [value]);
+
+/** A header or an answer is always a text, but YAML reads `content: 4` as a number. */
+function readTextMatcher(field: Field): Matcher {
+  const asText = <T>(value: T): T | string => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value);
+  const convert = ({ equals, contains, oneOf, not, ...rest }: Matcher): Matcher => ({
+    ...rest,
+    ...(equals === undefined ? {} : { equals: asText(equals) }),
+    ...(contains === undefined ? {} : { contains: asText(contains) }),
+    ...(oneOf === undefined ? {} : { oneOf: oneOf.map(asText) }),
+    ...(not === undefined ? {} : { not: convert(not) }),
+  });
+  if (Array.isArray(field.value)) field.fail('a text never equals a list: write { oneOf: [...] }');
+  return convert(readMatcher(field, 'string'));
+}
+
+/** Reads all keys of one `expect`. Each assertion comes with the key that it was written under. */
+export function readAssertions(expect: Field): readonly { readonly key: string; readonly assertion: Assertion }[] {
+  const written = expect.exists ? expect.readValidKeys(expectSchema) : undefined;
+  if (written === undefined) return [];
+  const found: { key: string; assertion: Assertion }[] = [];
+  const add = (key: string, expected: Expected, field = expect.get(key)): void => {
+    found.push({ key, assertion: { ...expected, at: field.location } });
+  };
+
+  if (written.status !== undefined) add('status', { kind: 'status', accepted: listOf(written.status).map(statusPattern) });
+  if (written.refused) add('refused', { kind: 'refused' });
+  for (const name of Object.keys(written.headers ?? {})) {
+    const field = expect.get('headers').get(name);
+    if (!headerName.safeParse(name).success) field.failKey('not a valid header name');
+    add('headers', { kind: 'header', name: name.toLowerCase(), matcher: readTextMatcher(field) }, field);
+  }
+  for (const { field, ...entry } of readExpressionMatchers(expect.get('json'))) add('json', { kind: 'json', ...entry }, field);
+  for (const kind of ['body', 'content', 'finishReason'] as const) {
+    if (kind in written) add(kind, { kind, matcher: readTextMatcher(expect.get(kind)) });
+  }
+  for (const kind of ['rows', 'keys'] as const) if (kind in written) add(kind, { kind, matcher: readListMatcher(expect.get(kind)) });
+  if ('ttl' in written) add('ttl', { kind: 'ttl', matcher: readMatcher(expect.get('ttl'), 'number') });
+  for (const kind of ['schema', 'contentSchema'] as const) {
+    const value = written[kind];
+    if (value === undefined) continue;
+    const shippedNames = kind === 'schema' ? judgedSchemaNames : [];
+    const name = shippedNames.find((shipped) => shipped === value);
+    const schema = name === undefined ? readJsonSchema(expect.get(kind), value, shippedNames) : undefined;
+    if (name !== undefined) add(kind, { kind: 'shippedSchema', name });
+    else if (schema !== undefined) add(kind, { kind, schema });
+  }
+  for (const field of written.sameOnAllNodes === undefined ? [] : expect.get('sameOnAllNodes').items) {
+    const expression = field.value === true ? '@' : String(field.value);
+    checkExpression(expression, (message) => field.fail(message));
+    add('sameOnAllNodes', { kind: 'sameOnAllNodes', expression }, field);
+  }
+  for (const field of written.toolCall === undefined ? [] : expect.get('toolCall').items) {
+    const entries = readExpressionMatchers(field.get('arguments')).map(({ expression, matcher }) => [expression, matcher] as const);
+    const name = String(field.get('name').or(field).value);
+    add('toolCall', { kind: 'toolCall', name, ...(entries.length === 0 ? {} : { arguments: Object.fromEntries(entries) }) }, field);
+  }
+  if (written.servedBy !== undefined) add('servedBy', { kind: 'servedBy', providers: listOf(written.servedBy) });
+  for (const kind of ['maxLatencyMs', 'maxFirstTokenMs', 'maxTokens'] as const) {
+    const limit = written[kind];
+    if (limit !== undefined) add(kind, { kind, limit });
+  }
+  return found.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
+}
+
+/** Headers and JMESPath expressions replace a default one by one. Other keys replace it as a whole. */
+function subjectOf(assertion: Assertion, key: string): string {
+  if (assertion.kind === 'header') return `header ${assertion.name}`;
+  return assertion.kind === 'json' ? `json ${assertion.expression}` : key;
+}
+
+/** Reads the expectations of a step, and adds those of the file's defaults that fit the step. */
+export function readExpect(step: Field, kind: StepKind | undefined, defaults: Field | undefined): readonly Assertion[] {
+  const expect = step.get('expect');
+  const written = readAssertions(expect);
+  if (kind === undefined) return [];
+  const isStream = step.get('chat').get('stream').value === true;
+  const isRefusal = expect.get('refused').value === true;
+  const whyUnfit = (key: string): string | undefined => {
+    if (!KEYS_BY_KIND[kind].includes(key)) {
+      const owners = Object.entries(KEYS_BY_KIND).flatMap(([owner, keys]) => (keys.includes(key) ? [owner] : []));
+      return `applies to ${owners.join(' and ')} steps only; this ${kind} step can expect ${KEYS_BY_KIND[kind].join(', ')}`;
+    }
+    if (isRefusal && ANSWER_KEYS.includes(key)) return 'a refused chat has no answer: remove this key, or refused';
+    return key === 'maxFirstTokenMs' && !isStream ? 'needs a stream: add stream: true to the chat' : undefined;
+  };
+  for (const key of expect.keys.filter((name) => Object.hasOwn(expectSchema.shape, name))) {
+    const reason = whyUnfit(key);
+    if (reason !== undefined) expect.get(key).failKey(reason);
+  }
+  const replaced = new Set([...written.map(({ assertion, key }) => subjectOf(assertion, key)), ...(isRefusal ? ['status'] : [])]);
+  const inherited = (defaults === undefined ? [] : readAssertions(defaults)).filter(
+    ({ assertion, key }) => whyUnfit(key) === undefined && !replaced.has(subjectOf(assertion, key)),
+  );
+  return [...written, ...inherited].map(({ assertion }) => assertion);
+}

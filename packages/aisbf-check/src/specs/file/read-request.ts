@@ -1,0 +1,105 @@
+import { basename } from 'node:path';
+import type { z } from 'zod';
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { headerName } from '../../cluster-file/leaves.js';
+import type { HttpMethod, MultipartField, RequestAction, RequestBody } from '../../model/spec.js';
+import type { Field } from './field.js';
+import { readReferencedFile } from './referenced-files.js';
+import type { stepSchema } from './spec-schema.js';
+import { withStandIns } from './variables.js';
+
+export type WrittenStep = Omit<z.output<typeof stepSchema>, 'as' | 'on'>;
+
+const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
+export const BODY_KEYS = ['json', 'form', 'multipart', 'body'] as const;
+
+const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x-api-key', 'api-key'];
+/** The HTTP client sets these, and rejects a request that brings its own. */
+const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
+/** A credential that says of itself that it is wrong is no secret. */
+const MADE_UP = /wrong|invalid|bogus|fake|expired|revoked|unknown|nonsense|garbage|not[-_ ]?(a|real|valid)|made[-_ ]?up/i;
+
+/** Whether a header holds more than a scheme, the names of cookies, variables and a made-up value. */
+function holdsCredential(value: string): boolean {
+  const credentials = withStandIns(value, '\0')
+    .replace(/^\s*(Bearer|Basic|Token)\b/i, '')
+    .split(';')
+    .map((credential) => credential.replace(/^\s*[\w.-]+=(?=[^=])/, '').trim());
+  return credentials.some((credential) => !/^\0*$/.test(credential) && !MADE_UP.test(credential));
+}
+
+function headerProblem(name: string, value: string): string | undefined {
+  if (!headerName.safeParse(name).success) return 'not a valid header name';
+  if (TRANSPORT_HEADERS.includes(name)) return 'the HTTP client sets this header: remove it';
+  if (/[^\t\x20-\x7e\xa0-\xff]/.test(value)) return 'a header cannot hold line breaks or characters outside Latin-1';
+  if (!CREDENTIAL_HEADERS.includes(name) || !holdsCredential(value)) return undefined;
+  return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, put "wrong" into the value';
+}
+
+/** Reads headers whose form is already validated. Their names become lower case. */
+export function readHeaders(headers: Field): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    headers.keys.map((written) => {
+      const [name, value] = [written.toLowerCase(), String(headers.get(written).value)];
+      const problem = headerProblem(name, value);
+      if (problem !== undefined) headers.get(written).fail(problem);
+      return [name, value];
+    }),
+  );
+}
+
+const asTexts = (fields: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
+
+function readMultipart(field: Field, parts: NonNullable<WrittenStep['multipart']>): readonly MultipartField[] {
+  return Object.entries(parts).map(([name, part]) => {
+    if (typeof part !== 'object') return { name, value: String(part) };
+    const value = readReferencedFile(field.get(name).get('file'), part.file)?.toString('base64') ?? '';
+    return {
+      name,
+      value,
+      file: { name: part.filename ?? basename(part.file), contentType: part.contentType ?? 'application/octet-stream' },
+    };
+  });
+}
+
+function readBody(step: Field, { json, form, multipart, body }: WrittenStep): RequestBody | undefined {
+  if (json !== undefined) return { kind: 'json', value: json };
+  if (form !== undefined) return { kind: 'form', fields: asTexts(form) };
+  if (multipart !== undefined) return { kind: 'multipart', fields: readMultipart(step.get('multipart'), multipart) };
+  return body === undefined ? undefined : { kind: 'text', text: body };
+}
+
+function readRequestLine(field: Field, line: string): Pick<RequestAction, 'method' | 'path'> | undefined {
+  const [, word = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
+  if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address: write METHOD /path, and choose nodes with on');
+  if (!path.startsWith('/')) return field.fail('not a valid request: write METHOD /path, such as GET /health');
+  const method = METHODS.find((known) => known === word.toUpperCase());
+  if (method === undefined) return field.fail(`unknown method${didYouMean(word, METHODS) || `; use one of ${METHODS.join(', ')}`}`);
+  if (/\s/.test(withStandIns(path))) return field.fail('a path cannot hold spaces: write %20, or put parameters under query');
+  if (/(?<!\{)\{username\}/.test(path)) return field.fail('a variable of a spec has two braces: write {{username}}');
+  return { method, path };
+}
+
+export function readRequest(
+  step: Field,
+  written: WrittenStep,
+  defaultHeaders: Readonly<Record<string, string>>,
+): RequestAction | undefined {
+  const headers = { ...defaultHeaders, ...(written.headers === undefined ? {} : readHeaders(step.get('headers'))) };
+  const body = readBody(step, written);
+  const [bodyKey, ...extraBodyKeys] = BODY_KEYS.filter((key) => step.get(key).exists);
+  for (const key of extraBodyKeys) step.get(key).failKey(`a request has one body, and this one has ${bodyKey} already`);
+  const line = written.request === undefined ? undefined : readRequestLine(step.get('request'), written.request);
+  if (line === undefined) return undefined;
+  if (bodyKey !== undefined && (line.method === 'GET' || line.method === 'HEAD')) {
+    step.get(bodyKey).failKey(`a ${line.method} request has no body. To test the response, put this under expect`);
+  }
+  return {
+    kind: 'request',
+    ...line,
+    ...(Object.keys(headers).length === 0 ? {} : { headers }),
+    ...(written.query === undefined ? {} : { query: asTexts(written.query) }),
+    ...(body === undefined ? {} : { body }),
+  };
+}

@@ -1,0 +1,132 @@
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { headerName } from '../../cluster-file/leaves.js';
+import type { Action, Capture, SpecStep } from '../../model/spec.js';
+import { checkVariables, type VariableScope } from './check-variables.js';
+import type { Field } from './field.js';
+import { readChat } from './read-chat.js';
+import { readExpect, type StepKind } from './read-expect.js';
+import { checkExpression } from './read-matcher.js';
+import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
+import { checkFreeze, checkMutation, effectOf } from './side-effects.js';
+import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
+
+/** What a step takes over from its spec and from the defaults of its file. */
+export interface StepScope extends VariableScope {
+  readonly mayFreezeConfig: boolean;
+  readonly timeoutMs: number | undefined;
+  readonly allowsCache: boolean;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly expect: Field | undefined;
+}
+
+const ACTIONS = ['chat', 'request', 'sql', 'redis'] as const;
+
+/** The keys that only some kinds of steps take. */
+const KEYS_BY_ACTION: Readonly<Record<Action['kind'], readonly string[]>> = {
+  chat: ['cache', 'forceStream', 'effect'],
+  request: ['headers', 'query', ...BODY_KEYS, 'effect'],
+  sql: [],
+  redis: [],
+};
+const ACTION_OPTIONS = [...new Set(Object.values(KEYS_BY_ACTION).flat())];
+
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000 };
+const MAX_WITHIN_MINUTES = 10;
+
+function readDurationMs(field: Field): number | undefined {
+  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)\s*(ms|s|m|min)$/.exec(String(field.value)) ?? [];
+  const durationMs = Math.ceil(Number(amount) * (UNIT_MS[unit] ?? 0));
+  if (!(durationMs > 0)) return field.fail('must be a duration with a unit, such as 500ms, 2s or 1m');
+  return durationMs > MAX_WITHIN_MINUTES * 60_000 ? field.fail(`exceeds the limit of ${MAX_WITHIN_MINUTES} minutes`) : durationMs;
+}
+
+function readActionKind(step: Field): Action['kind'] | undefined {
+  const [kind, ...extra] = ACTIONS.filter((key) => step.get(key).exists);
+  if (kind === undefined) {
+    // A misspelt action has its message already.
+    const isMisspelt = step.keys.some((key) => didYouMean(key, [...ACTIONS, 'steps']) !== '');
+    return isMisspelt ? undefined : step.fail(`needs one of ${ACTIONS.join(', ')}`);
+  }
+  for (const key of extra) step.get(key).failKey(`a step does one thing, and this one has ${kind} already: list both under steps`);
+  for (const key of ACTION_OPTIONS) {
+    if (step.get(key).exists && !KEYS_BY_ACTION[kind].includes(key)) step.get(key).failKey(`does not apply to a ${kind} step`);
+  }
+  return kind;
+}
+
+function readAction(step: Field, kind: Action['kind'], written: WrittenStep, scope: StepScope): Action | undefined {
+  const { mysql, redis } = scope.cluster;
+  switch (kind) {
+    case 'request':
+      return readRequest(step, written, scope.headers);
+    case 'chat': {
+      const chat = readChat(step.get('chat'));
+      const allowsCache = written.cache === 'allow' || scope.allowsCache;
+      return chat && { ...chat, ...(allowsCache ? { allowsCache } : {}), ...(written.forceStream ? { forceStream: true } : {}) };
+    }
+    case 'sql':
+      if (mysql === undefined) step.get('sql').failKey('needs mysql in the cluster file');
+      return written.sql === undefined ? undefined : { kind, statement: written.sql.trim() };
+    case 'redis': {
+      if (redis === undefined) step.get('redis').failKey('needs redis in the cluster file');
+      if (written.redis === undefined) return undefined;
+      const { scan, ttl } = written.redis;
+      if (scan !== undefined && ttl === undefined) return { kind, command: 'scan', key: scan };
+      if (ttl !== undefined && scan === undefined) return { kind, command: 'ttl', key: ttl };
+      return step.get('redis').fail('needs either scan or ttl');
+    }
+  }
+}
+
+function readCaptures(field: Field, written: WrittenStep['capture'], isHttp: boolean, eachNames: readonly string[]): readonly Capture[] {
+  return Object.entries(written ?? {}).flatMap(([name, value]): readonly Capture[] => {
+    const entry = field.get(name);
+    if (!VARIABLE_NAME.test(name)) entry.failKey('not a valid variable name: use letters, digits and _');
+    if ([...RUN_VARIABLES, ...eachNames].includes(name)) entry.failKey(`{{${name}}} has a value already: choose another name`);
+    const { json, header, secret } = typeof value === 'string' ? { json: value, header: undefined, secret: false } : value;
+    const common = { name, ...(secret ? { isSecret: secret } : {}), at: entry.location };
+    if (json !== undefined && header === undefined) {
+      checkExpression(json, (message) => entry.get('json').or(entry).fail(message));
+      return [{ ...common, from: { kind: 'json', expression: json } }];
+    }
+    if (header === undefined || json !== undefined) return entry.fail('needs either json or header') ?? [];
+    if (!isHttp) entry.get('header').failKey('only a chat or a request has headers');
+    entry.get('header').read(headerName);
+    return [{ ...common, from: { kind: 'header', name: header.toLowerCase() } }];
+  });
+}
+
+function stepKindOf(step: Field, kind: Action['kind'] | undefined): StepKind | undefined {
+  if (kind !== 'redis') return kind;
+  if (step.get('redis').get('scan').exists) return 'redis scan';
+  return step.get('redis').get('ttl').exists ? 'redis ttl' : undefined;
+}
+
+/** Reads what a step sends, expects and captures. The caller adds who sends it, and where. */
+export function readStep(step: Field, written: WrittenStep, scope: StepScope): Omit<SpecStep, 'as' | 'on'> | undefined {
+  const kind = readActionKind(step);
+  const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
+  const expect = readExpect(step, stepKindOf(step, kind), scope.expect);
+  const captures = readCaptures(step.get('capture'), written.capture, kind !== 'sql' && kind !== 'redis', scope.eachNames);
+  const withinMs = written.within === undefined ? undefined : readDurationMs(step.get('within'));
+  for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);
+  if (action === undefined) return undefined;
+
+  const effect = effectOf(step, action, written.effect);
+  if (action.kind === 'request') {
+    for (const identity of scope.identities) {
+      if (effect === 'mutates') checkMutation(step.get('request'), identity, scope.cluster);
+      if (!scope.mayFreezeConfig) checkFreeze(step.get('request'), action, identity, scope.cluster);
+    }
+  }
+  const timeoutMs = written.timeoutMs ?? scope.timeoutMs;
+  return {
+    action,
+    effect,
+    expect,
+    captures,
+    ...(withinMs === undefined ? {} : { withinMs }),
+    ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    at: step.get(action.kind).location,
+  };
+}

@@ -1,0 +1,58 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { isInferenceRequest, routedPath } from '../../contracts/inference-paths.js';
+import type { Effect } from '../../model/effect.js';
+import type { Action, RequestAction } from '../../model/spec.js';
+import { usernameOf } from './cluster-names.js';
+import type { Field } from './field.js';
+import { fillText } from './variables.js';
+
+export function reachesProvider(action: Action): boolean {
+  if (action.kind !== 'request') return action.kind === 'chat';
+  const { method, path, body } = action;
+  return isInferenceRequest(method, path, body?.kind === 'text' ? body.text : JSON.stringify(body?.kind === 'json' ? body.value : ''));
+}
+
+/** The side effect of a step: what it declares, or else what its method and path suggest. */
+export function effectOf(step: Field, action: Action, declared: Effect | undefined): Effect {
+  if (reachesProvider(action)) {
+    if ((declared ?? 'spends') !== 'spends') step.get('effect').fail('this step reaches a provider, so its effect is always spends');
+    return 'spends';
+  }
+  if (action.kind !== 'request') return 'read';
+  return declared ?? (['GET', 'HEAD', 'OPTIONS'].includes(action.method) ? 'read' : 'mutates');
+}
+
+const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');
+
+/** A dashboard account with the name of the test user is that user too. */
+function isTestUser(identity: string, cluster: Cluster): boolean {
+  const testUser = testUserOf(cluster);
+  if (testUser === undefined) return false;
+  return (
+    identity === testUser.id || (cluster.dashboards ?? []).some(({ id, username }) => id === identity && username === testUser.username)
+  );
+}
+
+/** Only the test user may change the cluster, so that a spec never touches the data of a real user. */
+export function checkMutation(request: Field, identity: string, cluster: Cluster): void {
+  if (isTestUser(identity, cluster)) return;
+  const testUser = testUserOf(cluster);
+  const remedy =
+    testUser === undefined
+      ? 'mark one with harness: true in the cluster file'
+      : `write as: ${testUser.id}, or name a dashboard account of that user`;
+  request.fail(
+    `may change the cluster, so it runs only as the dedicated test user, not as ${identity}: ${remedy}. If it changes nothing, add effect: read`,
+  );
+}
+
+/** A released node keeps a user's configuration from the first listing of that user's models (docs/internals/aisbf 12.B). */
+export function checkFreeze(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
+  const username = usernameOf(identity, cluster);
+  if (method !== 'GET' || username === undefined || username === testUserOf(cluster)?.username) return;
+  const listing = /^\/api\/u\/([^/]+)\/(models(\/.*)?|[^/]+\/models)$/.exec(routedPath(fillText(path, new Map([['username', username]]))));
+  if (listing === null || ![username, routedPath(encodeURIComponent(username)).slice(1)].includes(listing[1] ?? '')) return;
+  request.fail(
+    `listing the models of ${username} freezes that user's configuration on a released node: later changes stay invisible there until a reload. List them as the dedicated test user, or add mayFreezeConfig: true to the spec`,
+  );
+}

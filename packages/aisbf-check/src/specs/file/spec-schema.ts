@@ -1,0 +1,160 @@
+import { z } from 'zod';
+import { id, positive, query, text } from '../../cluster-file/leaves.js';
+import { judgedSchemaNames } from '../../contracts/schemas.js';
+
+/*
+ * The keys of a spec file. The loader validates with these schemas, and the build makes the JSON Schema for editors from them.
+ * Every key is optional here: the readers say which keys are missing or do not fit together.
+ */
+
+const optional = z.exactOptional;
+const oneOrMore = <T extends z.ZodType>(item: T) => z.union([item, z.array(item).min(1, 'must not be empty')]);
+const scalar = z.union([z.string(), z.number(), z.boolean()]);
+const textFields = z.record(z.string(), scalar);
+
+/** A part that has a reader of its own. The JSON Schema refers to the definition of that name. */
+const part = (name: string) => z.unknown().meta({ allOf: [{ $ref: `#/definitions/${name}` }] });
+const matcher = part('matcher');
+const matchers = z.record(z.string(), matcher);
+
+export const conditionsSchema = z.strictObject({
+  equals: optional(z.json()).describe('The value equals this one. Use it for a map whose keys look like conditions.'),
+  matches: optional(z.string()).describe('The text matches this regular expression. Begin it with (?i) to ignore case.'),
+  contains: optional(z.json()).describe('The text has this part, the list has this item, or the map has these fields.'),
+  oneOf: optional(z.array(z.json()).min(1, 'must not be empty')).describe('The value equals one of these.'),
+  min: optional(z.number()).describe('The number is at least this.'),
+  max: optional(z.number()).describe('The number is at most this.'),
+  length: optional(matcher).describe('The length of the text or list, or the number of keys: a number or conditions.'),
+  type: optional(z.enum(['string', 'number', 'boolean', 'array', 'object', 'null']).nullable()).describe('The JSON type of the value.'),
+  not: optional(matcher).describe('The value does not equal this one, or does not meet these conditions.'),
+});
+
+const STATUS_HELP = 'must be an HTTP status such as 200, or a class such as 4xx';
+const status = z.union([
+  z.int(STATUS_HELP).min(100, STATUS_HELP).max(599, STATUS_HELP),
+  z.string().regex(/^[1-5](\d\d|xx|XX)$/, STATUS_HELP),
+]);
+const jsonSchema = z.union([text, z.boolean(), z.record(z.string(), z.json())]);
+
+const toolCall = z.strictObject({
+  name: text.describe('The name of the function.'),
+  arguments: optional(matchers).describe('JMESPath expressions over the parsed arguments, each with a value or conditions.'),
+});
+
+export const expectSchema = z.strictObject({
+  status: optional(z.union([...status.options, z.array(status).min(1, 'must not be empty')])).describe(
+    'The HTTP status: a number, a class such as 4xx, or a list of them. Default: 2xx.',
+  ),
+  headers: optional(matchers).describe('Response headers, each with a value or conditions. A missing header is null.'),
+  json: optional(matchers).describe('JMESPath expressions over the JSON body, the rows or the keys, each with a value or conditions.'),
+  body: optional(matcher).describe('The text of the response body.'),
+  schema: optional(jsonSchema).describe(`The body fits a JSON Schema: in place, in a file, or one of ${judgedSchemaNames.join(', ')}.`),
+  maxLatencyMs: optional(positive).describe('The longest time to the whole response, in milliseconds.'),
+  sameOnAllNodes: optional(z.union([z.literal(true), ...oneOrMore(text).options])).describe(
+    'A JMESPath expression whose value all nodes must share. true compares the whole body.',
+  ),
+  rows: optional(matcher).describe('The rows of an sql step: their number, the list itself, or conditions.'),
+  keys: optional(matcher).describe('The keys that a redis scan finds: their number, the list itself, or conditions.'),
+  ttl: optional(matcher).describe('The seconds that the key of a redis ttl step still lives; -1 is forever, and -2 is no such key.'),
+  content: optional(matcher).describe('The text of the answer to a chat.'),
+  contentSchema: optional(jsonSchema).describe('The answer to a chat is JSON that fits this JSON Schema, in place or in a file.'),
+  toolCall: optional(z.union([text, toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
+    'The answer to a chat calls this tool, or each tool of a list.',
+  ),
+  finishReason: optional(matcher).describe('The finish_reason of a chat, such as stop or tool_calls.'),
+  servedBy: optional(oneOrMore(id)).describe('The only providers that may serve this chat, or be members of its route.'),
+  maxFirstTokenMs: optional(positive).describe('The longest time to the first token of a chat with stream: true, in milliseconds.'),
+  maxTokens: optional(positive).describe('The most tokens that a chat may use (usage.total_tokens).'),
+  refused: optional(z.literal(true)).describe('true: the node must refuse this chat.'),
+});
+
+const message = z.object({ role: text.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
+
+/** These are all the fields that released nodes pass on to a provider (docs/internals/aisbf 1.6), and `prompt`. */
+export const chatSchema = z
+  .object({
+    model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
+    prompt: optional(text).describe('A short form of messages: one message of the user.'),
+    messages: optional(z.array(message).min(1, 'must not be empty')).describe('The messages, as in the OpenAI API.'),
+    max_tokens: optional(positive).describe('The longest answer, in tokens.'),
+    temperature: optional(z.number()).describe('The sampling temperature.'),
+    stream: optional(z.boolean()).describe('true: the answer is streamed, and expectations apply to the assembled answer.'),
+    tools: optional(z.array(z.json())).describe('The tools that the model may call, as in the OpenAI API.'),
+    tool_choice: optional(z.json()).describe('Which tool the model must call, as in the OpenAI API.'),
+  })
+  .catchall(z.json());
+
+const uploadedFile = z.strictObject({
+  file: text.describe('The path of the file, relative to the spec file.'),
+  filename: optional(text).describe('The file name that is sent. Default: the name of the file.'),
+  contentType: optional(text).describe('The media type that is sent. Default: application/octet-stream.'),
+});
+
+const capture = z.strictObject({
+  json: optional(text).describe('A JMESPath expression over the JSON body, the rows or the keys.'),
+  header: optional(text).describe('The name of a response header.'),
+  secret: optional(z.boolean()).describe('true: the value appears in no output.'),
+});
+
+export const stepSchema = z.strictObject({
+  chat: optional(part('chat')).describe('Sends a chat completion: the fields of the OpenAI request, or model and prompt.'),
+  request: optional(z.string()).describe('Sends an HTTP request: METHOD /path.'),
+  sql: optional(query).describe('Runs one SELECT statement on the MySQL of the cluster file.'),
+  redis: optional(
+    z.strictObject({
+      scan: optional(text).describe('Lists the keys that match this pattern.'),
+      ttl: optional(text).describe('Reads how many seconds this key still lives.'),
+    }),
+  ).describe('Reads keys, never values, from the Redis of the cluster file.'),
+  headers: optional(textFields).describe('The headers of a request. Credentials come from as.'),
+  query: optional(textFields).describe('The query parameters of a request.'),
+  json: optional(z.json()).describe('The body of a request, sent as JSON.'),
+  form: optional(textFields).describe('The body of a request, sent as a URL-encoded form.'),
+  multipart: optional(z.record(z.string(), z.union([...scalar.options, uploadedFile]))).describe(
+    'The body of a request, sent as multipart/form-data: texts, and files as { file: PATH }.',
+  ),
+  body: optional(z.string()).describe('The body of a request, sent as it is.'),
+  as: optional(id).describe('The identity that sends this step, or nobody. Default: that of the spec.'),
+  on: optional(oneOrMore(id)).describe('Where this step is sent: same (the default), others, nodes, balancer, or ids of nodes.'),
+  expect: optional(part('expect')).describe('What the response must be like.'),
+  capture: optional(z.record(z.string(), z.union([text, capture]))).describe(
+    'Variables for later steps: a name with a JMESPath expression, or with { json | header, secret }.',
+  ),
+  within: optional(z.union([z.string(), z.number()])).describe('Repeats the step until it passes, for at most this long: 500ms, 2s, 1m.'),
+  timeoutMs: optional(positive).describe('How long to wait for one response, in milliseconds.'),
+  effect: optional(z.enum(['read', 'mutates', 'spends'])).describe('The side effect of a request, if its method and path mislead.'),
+  cache: optional(z.literal('allow')).describe('allow: the chat gets no unique marker, so the response cache may answer it.'),
+  forceStream: optional(z.boolean()).describe('true: send the stream even if it may put an Ollama provider into cooldown.'),
+});
+
+const specOptions = {
+  as: optional(oneOrMore(id)).describe('The identity that sends the steps, a list (one test each), or nobody.'),
+  on: optional(oneOrMore(id)).describe('Where the spec runs: nodes, balancer, or ids of nodes. Default: every node and the balancer.'),
+  tags: optional(z.union([id, z.array(id)])).describe('Labels by which --tag selects specs.'),
+  severity: optional(z.enum(['error', 'warning'])).describe('warning: a failure is reported, and does not fail the run. Default: error.'),
+  skip: optional(z.union([text, z.boolean()])).describe('The reason why the spec is not run.'),
+  passes: optional(z.string()).describe('How many attempts must pass, such as 2 of 3.'),
+  mayFreezeConfig: optional(z.boolean()).describe(
+    "true: the spec may list the models of a user other than the test user. That freezes the user's configuration on a released node.",
+  ),
+};
+
+const values = z.array(z.json()).min(1, 'must not be empty');
+export const eachSchema = z.union([z.record(z.string(), values), z.array(z.record(z.string(), z.json())).min(1, 'must not be empty')]);
+
+export const specSchema = z.strictObject({
+  name: optional(text).describe('What the spec demands. It is the name of its tests, and no other spec may have it.'),
+  each: optional(part('each')).describe('Variables with lists of values (one spec for each combination), or a list of such combinations.'),
+  ...stepSchema.shape,
+  ...specOptions,
+  steps: optional(z.array(part('step')).min(1, 'must not be empty')).describe('Several steps, which run in this order.'),
+  cleanup: optional(z.array(part('step'))).describe('Steps that run at the end, whatever happened.'),
+});
+
+const { headers, expect, timeoutMs, cache } = stepSchema.shape;
+export const defaultsSchema = z.strictObject({ ...specOptions, headers, expect, timeoutMs, cache });
+
+export const specFileSchema = z.strictObject({
+  defaults: optional(part('defaults')).describe('Keys for all specs of this file. Tags, headers and expectations are merged.'),
+  specs: optional(z.array(part('spec'))).describe('The specs.'),
+});

@@ -1,0 +1,32 @@
+import type { Problem } from '../../cluster-file/problem.js';
+import { problemsIn } from '../../cluster-file/problems-in.js';
+import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
+import type { Finding } from '../../cluster-file/zod-problems.js';
+import type { SourceLocation } from '../../model/spec.js';
+
+/** The record holds the line of every expectation, and a minified file is one long line. */
+const MAX_LINE_LENGTH = 500;
+
+/** One file that holds specs, with the mistakes that were found in it so far. */
+export class SpecSource {
+  readonly errors: Finding[] = [];
+  readonly warnings: Finding[] = [];
+
+  /** @param file the path relative to the working directory, with forward slashes */
+  constructor(
+    readonly file: string,
+    readonly yaml: YamlSource,
+  ) {}
+
+  /** The position of a value. If the value begins on a later line than its key, the key shows better what is meant. */
+  locate(path: Path): SourceLocation {
+    const [key, value] = [this.yaml.keyAt(path), this.yaml.valueAt(path)];
+    const { line, column } = key.line === value.line ? value : key;
+    return { line, column, text: this.yaml.lineText(line).slice(0, MAX_LINE_LENGTH) };
+  }
+
+  problems(kind: 'errors' | 'warnings'): readonly Problem[] {
+    const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };
+    return problemsIn(yaml, this[kind]).map((problem) => ({ ...problem, file: this.file }));
+  }
+}

@@ -1,0 +1,42 @@
+import { dirname, resolve } from 'node:path';
+import { glob } from 'tinyglobby';
+import { readConfigurationText } from '../../cluster-file/read-text.js';
+import { readYaml } from '../../cluster-file/yaml-source.js';
+import { displayPath, filesOfEntry } from './find-spec-files.js';
+import { isMap } from './variables.js';
+
+/** The cluster file may lie in a large repository, so the search is shallow and reads a bounded number of files. */
+const NEARBY_FILES = ['specs/**/*.{yaml,yml}', '*.{yaml,yml}', '*/*.{yaml,yml}'];
+const MAX_FILES_READ = 200;
+
+const listIn = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
+
+/** CI workflows have names and steps too, so only an action of a spec counts. */
+const hasAction = (step: unknown): boolean =>
+  isMap(step) && (isMap(step['chat']) || isMap(step['redis']) || typeof step['request'] === 'string' || typeof step['sql'] === 'string');
+
+const looksLikeSpec = (item: unknown): boolean => isMap(item) && 'name' in item && [item, item['steps']].flat().some(hasAction);
+
+/** A file that cannot be read gives undefined: it is only a candidate for a hint. */
+const yamlOf = (path: string): Promise<unknown> =>
+  readConfigurationText(path).then(
+    (text) => readYaml(text).value,
+    () => undefined,
+  );
+
+/** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
+export async function unnamedSpecFiles(clusterFile: string): Promise<readonly string[]> {
+  const folder = resolve(dirname(clusterFile));
+  const entries = listIn(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
+  const named = new Set([resolve(clusterFile), ...entries.flatMap((entry) => filesOfEntry(entry.replace(/^!/, ''), folder))]);
+  const found = await Promise.all(NEARBY_FILES.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
+  const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));
+
+  const unnamed: string[] = [];
+  for (const file of [...candidates].filter((path) => !named.has(path)).slice(0, MAX_FILES_READ)) {
+    const value = await yamlOf(file);
+    const isClusterFile = isMap(value) && 'nodes' in value;
+    if (!isClusterFile && listIn(value).some(looksLikeSpec)) unnamed.push(displayPath(file));
+  }
+  return unnamed.sort();
+}

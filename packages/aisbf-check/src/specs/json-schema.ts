@@ -1,0 +1,79 @@
+import { createRequire } from 'node:module';
+import type { Options, ValidateFunction } from 'ajv';
+import type { JsonSchema } from '../model/spec.js';
+
+/** One place at which a value does not fit its schema. */
+export interface SchemaViolation {
+  /** A JSON pointer into the value, such as `/items/0/id`. It is empty for the value as a whole. */
+  readonly path: string;
+  /** Ajv's words, such as `must be string`. */
+  readonly message: string;
+}
+
+/** Returns the violations of a value, or an empty list if it fits. */
+export type SchemaValidator = (value: unknown) => readonly SchemaViolation[];
+
+/** Checks are synchronous, and most runs have no schema. So Ajv is required on first use instead of being imported. */
+const require = createRequire(import.meta.url);
+
+type Draft = '07' | '2019-09' | '2020-12';
+type Ajv = import('ajv').Ajv;
+
+function loadAjv(draft: Draft): new (options: Options) => Ajv {
+  if (draft === '2020-12') return require('ajv/dist/2020.js');
+  return draft === '2019-09' ? require('ajv/dist/2019.js') : require('ajv');
+}
+
+const compilers = new Map<Draft, Ajv>();
+
+function compilerFor(draft: Draft): Ajv {
+  const known = compilers.get(draft);
+  if (known !== undefined) return known;
+  // Strict mode stays on for keywords, because a misspelt `requierd` would otherwise accept every value.
+  const options: Options = { allErrors: true, addUsedSchema: false, strictTypes: false, strictTuples: false, logger: false };
+  const ajv = new (loadAjv(draft))({ ...options, allowMatchingProperties: true });
+  const addFormats: (ajv: Ajv) => void = require('ajv-formats');
+  addFormats(ajv);
+  ajv.addVocabulary(['example', 'discriminator', 'externalDocs', 'xml']);
+  compilers.set(draft, ajv);
+  return ajv;
+}
+
+/** A schema without `$schema` is read as 2020-12, unless it has the tuples of draft 07. */
+function draftOf(declared: unknown, text: string): Draft {
+  if (declared === undefined) return /"items":\[|"additionalItems":/.test(text) ? '07' : '2020-12';
+  const draft = /\/draft[-/](07|2019-09|2020-12)\/schema#?$/.exec(String(declared))?.[1];
+  if (draft === '07' || draft === '2019-09' || draft === '2020-12') return draft;
+  throw new Error('$schema must name draft 07, 2019-09 or 2020-12');
+}
+
+function compile(schema: JsonSchema, text: string): ValidateFunction {
+  if (typeof schema === 'boolean') return compilerFor('2020-12').compile(schema);
+  // An asynchronous validator returns a promise, which would count as a pass.
+  const { $schema, $async: _, ...keywords } = schema;
+  const ajv = compilerFor(draftOf($schema, text));
+  for (const [, extension = ''] of text.matchAll(/"(x-[\w-]+)":/g)) if (!(extension in ajv.RULES.keywords)) ajv.addKeyword(extension);
+  return ajv.compile(keywords);
+}
+
+const validators = new Map<string, SchemaValidator>();
+
+/**
+ * Compiles a JSON Schema of draft 07, 2019-09 or 2020-12. It reads no file, and equal schemas are compiled once.
+ * @throws if the schema is invalid
+ */
+export function compileJsonSchema(schema: JsonSchema): SchemaValidator {
+  const text = JSON.stringify(schema);
+  const known = validators.get(text);
+  if (known !== undefined) return known;
+  const validate = compile(schema, text);
+  const validator: SchemaValidator = (value) =>
+    validate(value)
+      ? []
+      : (validate.errors ?? []).map(({ instancePath, message = 'is invalid', params }) => ({
+          path: instancePath,
+          message: 'additionalProperty' in params ? `${message} (${params['additionalProperty']})` : message,
+        }));
+  validators.set(text, validator);
+  return validator;
+}
