@@ -41,6 +41,8 @@ export const isInTypedQuotes = (text: string): boolean => QUOTED.test(text);
 
 export const TYPED_QUOTES = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
 
+export const UNQUOTED_VARIABLE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';
+
 export const TAB = 'indented with a tab: use spaces';
 export const TYPED_DASH = 'a typographic dash or bullet does not begin a list item: write a hyphen (-)';
 
@@ -53,6 +55,8 @@ interface TypingMistake {
 const TYPED_VALUE = new RegExp(`(?:[:,{[-]\\s+|[{[])[${QUOTES}]`);
 /** Not in a list, where `rotation:chat` is a text. */
 const GLUED = /^\s*[A-Za-z]\w*:(?=[^\s/])/;
+const IN_STRAIGHT_QUOTES = /"[^"]*"?|'[^']*'?/g;
+const VARIABLE = /\{\{ *\w+ *\}\}/;
 const FENCE = /^\s*```/;
 
 /** What in a line makes it no YAML, where that is one of the usual slips. */
@@ -64,6 +68,8 @@ export function slipIn(line: string): TypingMistake | undefined {
     return { column: line.search(/[=\uff1a]/) + 1, message: 'write key: value, with a plain colon and a space' };
   const typed = TYPED_VALUE.exec(line);
   if (typed !== null) return { column: typed.index + typed[0].length, message: TYPED_QUOTES };
+  const variable = line.replace(IN_STRAIGHT_QUOTES, (quoted) => ' '.repeat(quoted.length)).search(VARIABLE);
+  if (variable >= 0) return { column: variable + 1, message: UNQUOTED_VARIABLE };
   const glued = GLUED.exec(line);
   return glued === null ? undefined : { column: glued[0].length, message: 'a space is missing after this colon' };
 }

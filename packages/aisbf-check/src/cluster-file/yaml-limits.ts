@@ -53,6 +53,12 @@ export function yamlLimitProblem(text: string): Problem | undefined {
   return undefined;
 }
 
+/** @param size the number of values of a file, with its aliases written out */
+export function expandedSizeProblem(size: number): Problem | undefined {
+  if (size <= MAX_VALUES) return undefined;
+  return { line: 1, column: 1, path: '', message: `the file exceeds the limit of ${MAX_VALUES} values, with aliases written out` };
+}
+
 /** A short file may stand for very many values: an alias repeats its anchor, and a route without identities names all of them. */
 export function valueLimitProblem(parsed: unknown): Problem | undefined {
   const values = [parsed];

@@ -1,22 +1,11 @@
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isPair,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-  visit,
-  type YAMLParseError,
-} from 'yaml';
+import { type Document, isMap, isPair, isScalar, LineCounter, parseDocument, visit, type YAMLParseError } from 'yaml';
 import { UNDECODED } from './decode-text.js';
 import type { Problem } from './problem.js';
-import { asPlainYaml, isInTypedQuotes, slipIn, TAB, TYPED_DASH, TYPED_QUOTES } from './typed-signs.js';
-import { valueLimitProblem, yamlLimitProblem } from './yaml-limits.js';
+import { asPlainYaml, isInTypedQuotes, slipIn, TAB, TYPED_DASH, TYPED_QUOTES, UNQUOTED_VARIABLE } from './typed-signs.js';
+import { expandedSizeProblem, yamlLimitProblem } from './yaml-limits.js';
+import { type Path, YamlTree } from './yaml-tree.js';
 
-export type Path = readonly (string | number)[];
+export type { Path };
 
 export interface SourcePosition {
   readonly line: number;
@@ -70,6 +59,8 @@ function slipsIn(text: string, errorLines: readonly number[]): readonly Problem[
   });
 }
 
+const NO_ANCHOR = 'an alias (*NAME) has no anchor (&NAME) before it; a text that begins with * needs quotes';
+
 const OTHER_ENCODING =
   'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
 const MIXED_ENCODINGS = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
@@ -79,6 +70,10 @@ function misreadValuesIn(document: Document.Parsed, text: string, place: (offset
   const problems: Problem[] = [];
   const report = (offset: number, message: string): void => void problems.push({ ...place(offset), path: '', message });
   visit(document, {
+    // YAML reads `{{name}}` as a map whose key is a map.
+    Map(_key, { items, range }) {
+      if (items.some(({ key }) => isMap(key))) report(range?.[0] ?? 0, UNQUOTED_VARIABLE);
+    },
     Scalar(_key, { type, value, range }, parents) {
       const [start = 0, end = 0] = range ?? [];
       if (text.slice(start, end).includes(UNDECODED)) return report(text.indexOf(UNDECODED, start), OTHER_ENCODING);
@@ -112,30 +107,9 @@ export function readYaml(written: string): YamlSource {
     const { line, col } = lines.linePos(offset);
     return { line, column: col };
   };
-  const start = (node: Node | null | undefined): SourcePosition | undefined => (node?.range ? place(node.range[0]) : undefined);
-  const unalias = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
-
-  const walk = (path: Path): { key: SourcePosition; value: SourcePosition } => {
-    let here = { key: { line: 1, column: 1 }, value: start(document.contents) ?? { line: 1, column: 1 } };
-    let node: unknown = unalias(document.contents);
-    for (const step of path) {
-      if (isMap(node)) {
-        const pair = node.items.findLast((item) => isScalar(item.key) && String(item.key.value) === String(step));
-        if (pair === undefined || !isScalar(pair.key)) return here;
-        const key = start(pair.key) ?? here.key;
-        const value = isAlias(pair.value) || isMap(pair.value) || isSeq(pair.value) || isScalar(pair.value) ? start(pair.value) : undefined;
-        here = { key, value: value ?? key };
-        node = unalias(pair.value);
-      } else if (isSeq(node)) {
-        const item: unknown = node.items[Number(step)];
-        if (!(isAlias(item) || isMap(item) || isSeq(item) || isScalar(item))) return here;
-        const at = start(item) ?? here.value;
-        here = { key: at, value: at };
-        node = unalias(item);
-      } else return here;
-    }
-    return here;
-  };
+  const tree = new YamlTree(document);
+  const tooManyValues = expandedSizeProblem(tree.expandedSize());
+  if (tooManyValues !== undefined) return refused(tooManyValues);
 
   const seenLines = new Set<number>();
   const problems: Problem[] = [];
@@ -159,28 +133,23 @@ export function readYaml(written: string): YamlSource {
       : misreadValuesIn(document, text, place);
   if (broken && slips.length > 0) problems.length = 0;
   problems.push(...slips);
-  const converted = broken ? undefined : convert(() => document.toJS());
-  const tooManyValues = converted?.ok ? valueLimitProblem(converted.value) : undefined;
-  if (tooManyValues !== undefined) return refused(tooManyValues);
-  if (converted?.ok === false) {
-    problems.push({
-      line: 1,
-      column: 1,
-      path: '',
-      message: 'an alias (*NAME) has no anchor (&NAME) before it, or there are too many aliases',
-    });
-  }
+  for (const { range } of broken ? [] : tree.aliasesWithoutAnchor)
+    problems.push({ ...place(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
+  const isConvertible = !broken && tree.aliasesWithoutAnchor.length === 0 && !slips.some(({ message }) => message === UNQUOTED_VARIABLE);
+  // The size is checked above. The library's own limit would refuse an anchor that is used 100 times.
+  const converted = isConvertible ? convert(() => document.toJS({ maxAliasCount: -1 })) : undefined;
+  if (converted?.ok === false) problems.push({ line: 1, column: 1, path: '', message: 'a merge key (<<) takes only maps' });
   return {
     value: converted?.ok ? converted.value : undefined,
     broken: converted?.ok !== true,
     problems,
-    valueAt: (path) => walk(path).value,
-    keyAt: (path) => walk(path).key,
+    valueAt: (path) => place(tree.offsetsAt(path).value),
+    keyAt: (path) => place(tree.offsetsAt(path).key),
     lineText: (line) => text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]).trimEnd(),
   };
 }
 
-/** The library throws on aliases it cannot follow; its words quote the text, so only the fact is kept. */
+/** The library throws on a merge of something that is no map; its words quote the text, so only the fact is kept. */
 function convert(read: () => unknown): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
   try {
     return { ok: true, value: read() };

@@ -46,13 +46,19 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
   );
 }
 
-/** A released node keeps a user's configuration from the first listing of that user's models (docs/internals/aisbf 12.B). */
+const MODEL_LISTING = /^(models(\/.*)?|(providers|rotations|autoselects|autoselections)\/models)$/;
+const CONFIG_LISTING = /^(providers|rotations|autoselects)$/;
+
+/** A released node keeps a user's configuration from the first listing by that user (docs/internals/aisbf 12.B). */
 export function checkFreeze(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined || username === testUserOf(cluster)?.username) return;
-  const listing = /^\/api\/u\/([^/]+)\/(models(\/.*)?|[^/]+\/models)$/.exec(routedPath(fillText(path, new Map([['username', username]]))));
-  if (listing === null || ![username, routedPath(encodeURIComponent(username)).slice(1)].includes(listing[1] ?? '')) return;
-  request.fail(
-    `listing the models of ${username} freezes that user's configuration on a released node: later changes stay invisible there until a reload. List them as the dedicated test user, or add mayFreezeConfig: true to the spec`,
-  );
+  const routed = routedPath(fillText(path, new Map([['username', username]])));
+  const prefix = [username, encodeURIComponent(username)]
+    .map((name) => `${routedPath(`/api/u/${name}`)}/`)
+    .find((start) => routed.startsWith(start));
+  const listing = prefix === undefined ? '' : routed.slice(prefix.length);
+  const message = `this listing freezes the configuration of ${username} on a released node: later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
+  if (MODEL_LISTING.test(listing)) request.fail(message);
+  else if (CONFIG_LISTING.test(listing)) request.warn(message);
 }
