@@ -1,0 +1,80 @@
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  type Node,
+  type Pair,
+  visit,
+} from 'yaml';
+
+export type Path = readonly (string | number)[];
+
+/** Finds values in a parsed document. The library searches the whole document for each alias, so this class resolves them once. */
+export class YamlTree {
+  private readonly targets = new Map<Alias, Node | undefined>();
+  private readonly sizes = new Map<Node, number>();
+
+  constructor(private readonly document: Document.Parsed) {
+    const anchors = new Map<string, Node>();
+    visit(document, {
+      Node: (_key, node) => {
+        if (isAlias(node)) this.targets.set(node, anchors.get(node.source));
+        else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      },
+    });
+  }
+
+  get aliasesWithoutAnchor(): readonly Alias[] {
+    return [...this.targets].flatMap(([alias, target]) => (target === undefined ? [alias] : []));
+  }
+
+  /** How many values a node stands for with its aliases written out. A node that contains itself stands for infinitely many. */
+  expandedSize(written: unknown = this.document.contents): number {
+    const node = this.resolve(written);
+    if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);
+    if (!isCollection(node)) return 1;
+    const known = this.sizes.get(node);
+    if (known !== undefined) return known;
+    this.sizes.set(node, Infinity);
+    const size = node.items.reduce<number>((sum, item) => sum + this.expandedSize(item), 1);
+    this.sizes.set(node, size);
+    return size;
+  }
+
+  /** The offsets in the text of the key and the value at a path. If the path ends early, they are those of its deepest part. */
+  offsetsAt(path: Path): { readonly key: number; readonly value: number } {
+    let node: unknown = this.document.contents;
+    let offsets = { key: 0, value: startOf(node) ?? 0 };
+    for (const step of path) {
+      const parent = this.resolve(node);
+      const pair = this.pairIn(parent, String(step));
+      node = isSeq(parent) ? parent.items[Number(step)] : pair?.value;
+      const key = startOf(pair?.key ?? node);
+      if (key === undefined) break;
+      offsets = { key, value: startOf(node) ?? key };
+    }
+    return offsets;
+  }
+
+  private resolve(node: unknown): unknown {
+    return isAlias(node) ? this.targets.get(node) : node;
+  }
+
+  /** A key of the map itself wins over one that `<<` merges into it. */
+  private pairIn(map: unknown, key: string): Pair | undefined {
+    if (!isMap(map)) return undefined;
+    const direct = map.items.findLast((pair) => isScalar(pair.key) && String(pair.key.value) === key);
+    if (direct !== undefined) return direct;
+    const merges = map.items.filter((pair) => isScalar(pair.key) && pair.key.source === '<<').map(({ value }) => this.resolve(value));
+    const merged = merges.flatMap((value) => (isSeq(value) ? value.items : [value]));
+    return merged.map((source) => this.pairIn(this.resolve(source), key)).find((pair) => pair !== undefined);
+  }
+}
+
+const startOf = (node: unknown): number | undefined => (isNode(node) ? node.range?.[0] : undefined);
