@@ -18,11 +18,18 @@ function write(name, schema, meta) {
 
 const { clusterFileSchema } = await source('cluster-file/cluster-schema');
 const { withShortForms } = await source('cluster-file/short-forms');
+const { specDefinitions, specFileJsonSchema } = await source('specs/file/editor-schema');
 write('cluster.schema.json', clusterFileSchema(), {
-  widen: withShortForms,
+  widen: (schema) => ({ ...withShortForms(schema), definitions: { ...schema.definitions, ...specDefinitions() } }),
   io: 'input',
   id: 'aisbf-check/schema/cluster.json',
   title: 'Cluster file of aisbf-check',
+});
+write('specs.schema.json', z.unknown(), {
+  widen: (schema) => ({ ...schema, ...specFileJsonSchema() }),
+  io: 'input',
+  id: 'aisbf-check/schema/specs.json',
+  title: 'Spec file of aisbf-check',
 });
 const { documentSchema } = await source('report/document-schema');
 write('document.schema.json', documentSchema, {

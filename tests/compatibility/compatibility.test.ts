@@ -37,7 +37,7 @@ const exitCodes = exitCodesOf(programOf(root));
 const ids = Object.values(idsOf(root)).flat();
 
 /** Files that users write; the other schemas are of documents that they read. */
-const WRITTEN = ['cluster.schema.json', 'fleet.schema.json'];
+const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json'];
 
 const read = (...path: readonly string[]) => readFileSync(join(released, ...path), 'utf8');
 const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'surface')));

@@ -58,6 +58,7 @@ test('holds what it needs and nothing of its making', () => {
     'dist/cli/main.js',
     'dist/vitest/gate-entry.js',
     'schema/cluster.schema.json',
+    'schema/specs.schema.json',
     'schema/document.schema.json',
     'LICENSE',
     'README.md',

@@ -40,7 +40,8 @@ export const projection = z.string().refine(
   'invalid JMESPath expression',
 );
 
-export const query = z.string().regex(/^\s*(select|with)\b[^;]*(;\s*)?$/i, 'must be one SELECT statement');
+/** This is a refinement because a pattern in the JSON Schema would lose its flag, and editors would reject an upper-case SELECT. */
+export const query = z.string().refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
 
 export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not a valid header name');
 
@@ -68,7 +69,7 @@ export function outsideLeaves(sources: ValueSources) {
     for (const message of resolved.problems) context.addIssue({ code: 'custom', message });
     return z.NEVER;
   };
-  const fromFile = z.strictObject({ file: z.string().min(1) });
+  const fromFile = z.strictObject({ file: z.string().min(1).describe('The path of the file, relative to this one.') });
   const secret = (what: 'token' | 'password') =>
     z
       .union([z.string(), fromFile])
@@ -90,7 +91,13 @@ export function outsideLeaves(sources: ValueSources) {
     storeUrl: (protocols: readonly string[], key: string) =>
       z.string().transform((value, context): Secret => settle(resolveStoreUrl(value, protocols, key, sources), context)),
     proxy: z
-      .union([z.string(), z.strictObject({ url: z.string(), noProxy: z.array(text).default([]) })])
+      .union([
+        z.string(),
+        z.strictObject({
+          url: z.string().describe('The address of the proxy.'),
+          noProxy: z.array(text).default([]).describe('Hosts, addresses and ranges that are reached directly.'),
+        }),
+      ])
       .describe(
         `The HTTP proxy of probes: its address (http://USER:\${NAME}@HOST:PORT), env (HTTP_PROXY, HTTPS_PROXY, NO_PROXY hold), or { url, noProxy }.`,
       )

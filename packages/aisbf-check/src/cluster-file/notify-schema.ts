@@ -15,21 +15,29 @@ export const notifySchema = ({ token, httpUrl }: Pick<OutsideLeaves, 'token' | '
         z
           .strictObject({ url: token, key: optional(token).describe('Signs each body with HMAC-SHA256.') })
           .meta({ type: ['object', 'string'] }),
-      ),
-      pagerduty: optional(z.strictObject({ routingKey: token, url: httpUrl.prefault('https://events.pagerduty.com') })),
+      ).describe('Gets each notification as JSON: an address, or { url, key }.'),
+      pagerduty: optional(
+        z.strictObject({
+          routingKey: token.describe('The integration key of the service, as a variable or { file: PATH }.'),
+          url: httpUrl.prefault('https://events.pagerduty.com').describe('The address of the Events API.'),
+        }),
+      ).describe('Opens and resolves incidents in PagerDuty.'),
       email: optional(
         z.strictObject({
           smtp: token.describe('smtps://USER:PASSWORD@HOST'),
-          from: text,
-          to: z.array(text).min(1, 'list at least one recipient'),
+          from: text.describe('The sender.'),
+          to: z.array(text).min(1, 'list at least one recipient').describe('The recipients.'),
         }),
-      ),
+      ).describe('Sends each notification by email.'),
       github: optional(
         z.strictObject({
-          repository: z.string().regex(/^[\w.-]+\/[\w.-]+$/, 'must be OWNER/NAME'),
+          repository: z
+            .string()
+            .regex(/^[\w.-]+\/[\w.-]+$/, 'must be OWNER/NAME')
+            .describe('OWNER/NAME of the repository.'),
           token,
-          api: httpUrl.prefault('https://api.github.com'),
+          api: httpUrl.prefault('https://api.github.com').describe('The address of the API, for GitHub Enterprise.'),
         }),
-      ),
+      ).describe('Opens, comments on and closes an issue for each finding.'),
     })
     .describe('Who is notified of new and resolved findings by aisbf-check nightly.');
