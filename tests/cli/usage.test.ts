@@ -66,6 +66,15 @@ test('a record that cannot be written ends with 73, stdout empty, and a stack on
   expect((await place.run(...words, '--debug')).stderr).toContain('    at ');
 });
 
+test.each([['diagnose'], ['doctor'], ['judge', 'r.ndjson'], ['nightly']])(
+  '%s warns that a second --cluster replaces the first',
+  async (...words) => {
+    await using place = await aWorkspace();
+    const { stderr } = await place.run(...words, '--cluster', 'a.yaml', '--cluster=b.yaml');
+    expect(stderr).toMatch(/^Warning: --cluster b\.yaml replaces --cluster a\.yaml\./);
+  },
+);
+
 test('version, help and pages go to stdout and end with 0', async () => {
   await using place = await aWorkspace();
   expect(await place.run('--version')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+$/), stderr: '' });

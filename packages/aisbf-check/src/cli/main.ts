@@ -21,6 +21,7 @@ import type { Io } from './io.js';
 import { judgeCommand } from './judge.js';
 import { watchOutput } from './lost-output.js';
 import { mergeCommand } from './merge.js';
+import { warnOfRepeatedCluster } from './repeated-cluster.js';
 import { replayCommand } from './replay.js';
 
 /** Every command line that is printed there is one that the reader can run. */
@@ -88,6 +89,7 @@ async function programOf(argv: readonly string[], io: Io): Promise<Command> {
     (text) => void io.stdout.write(text),
     (text) => void io.stderr.write(text),
   );
+  warnOfRepeatedCluster(program, (text) => void io.stderr.write(text));
   return program;
 }
 
