@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Complaint } from '../../packages/aisbf-check/src/cli/complaint.js';
 import { examineCluster } from '../../packages/aisbf-check/src/cli/doctor-cluster.js';
-import { readGrants, writeGrants } from '../../packages/aisbf-check/src/cli/doctor-grants.js';
+import { readGrants, trafficGrant, writeGrants } from '../../packages/aisbf-check/src/cli/doctor-grants.js';
 import { loadCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { contractFor } from '../../packages/aisbf-check/src/contracts/registry.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
@@ -26,11 +26,12 @@ afterAll(async () => {
 
 const STORES = ['mysql-account', 'mysql-reads', 'mysql-canary', 'mysql-nodes-account', 'redis-commands'];
 
-async function told(): Promise<readonly Complaint[]> {
+async function examined(): Promise<readonly Complaint[]> {
   const cluster = await loadCluster(join(folder, 'cluster.yaml'), { ...lab.env, ...urlsOfThem(lab) });
-  const all = await examineCluster(cluster, new AbortController().signal);
-  return all.filter(({ title }) => STORES.includes(title));
+  return examineCluster(cluster, new AbortController().signal);
 }
+
+const told = async (): Promise<readonly Complaint[]> => (await examined()).filter(({ title }) => STORES.includes(title));
 
 const schema = (): string => lab.spec.environments.production.schema;
 const by = (all: readonly Complaint[], title: string): Complaint | undefined => all.find((one) => one.title === title);
@@ -93,6 +94,22 @@ test('credentials that are rejected are told as such, once for each account', { 
 test('the lines to copy are those of the page', () => {
   const page = readFileSync(new URL('../../docs/grants.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
   const contract = contractFor('aisbf-0.99', '0.99.87');
-  for (const line of [...readGrants(contract, 'aisbf', 'check_reader'), ...writeGrants('aisbf', 'check_writer')])
-    expect(page).toContain(line);
+  const reader = [...readGrants(contract, 'aisbf', 'check_reader'), trafficGrant('aisbf', 'check_reader')];
+  for (const line of [...reader, ...writeGrants('aisbf', 'check_writer')]) expect(page).toContain(line);
+});
+
+test('routes with recent traffic and no spec are listed, and without the grant there is only a hint', { timeout: 120_000 }, async () => {
+  const traffic = async () => by(await examined(), 'traffic');
+  await makeAccounts(lab);
+  await lab.mysql.root(`INSERT INTO ${schema()}.token_usage (provider_id, model_name, rotation_id, tokens_used, timestamp) VALUES
+    ('alpha', 'retired', NULL, 5, NOW() - INTERVAL 8 DAY), ('alpha', 'chat-model', NULL, 5, NOW()), ('alpha', 'chat-model', 'chat-quick', 5, NOW())`);
+  await lab.mysql.root(`REVOKE ALL ON ${schema()}.token_usage FROM ${READER}`);
+  const hint = await traffic();
+  expect(hint).toMatchObject({ state: 'note', detail: expect.stringContaining('optional') });
+  await lab.mysql.script((hint?.copy ?? []).join('\n'));
+  expect(await traffic()).toMatchObject({
+    state: 'note',
+    detail: expect.stringMatching(/^no spec covers 1 of 2 routes .* Some calls leave no row/),
+    specs: ['- { name: "rotation:chat-quick answers", as: "ops", chat: { model: "rotation:chat-quick", prompt: smoke } } # 1 call'],
+  });
 });

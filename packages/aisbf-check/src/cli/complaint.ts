@@ -6,4 +6,6 @@ export interface Complaint {
   readonly detail: string;
   /** Lines to copy that set it right. */
   readonly copy?: readonly string[];
+  /** Lines to paste into a spec file. */
+  readonly specs?: readonly string[];
 }

@@ -5,9 +5,8 @@ import { fail, pass } from '../checks/core/results.js';
 import { withoutResponse } from '../checks/core/without-response.js';
 import { missingColumns } from '../checks/scenarios/columns.js';
 import type { ProbeRequest, SqlRequest } from '../model/probe-request.js';
-import type { Secret } from '../model/secret.js';
 import type { ProbeResult, TestResult } from '../model/test-result.js';
-import { readGrants, redisAcl, writeGrants } from './doctor-grants.js';
+import { accountOf, readGrants, redisAcl, writeGrants } from './doctor-grants.js';
 import { canaryStatements, mysqlReads, nodesAccountReads, redisCommands } from './doctor-statements.js';
 
 const GRANTS: SqlRequest = {
@@ -23,8 +22,12 @@ const GRANTS: SqlRequest = {
 /** What `doctor` says of an account. */
 export interface DoctorKind {
   readonly code: never;
-  readonly data: { /** Lines that grant what is missing. */ readonly copy: readonly string[] };
+  readonly data: { /** Lines that add what is missing. */ readonly copy: readonly string[] };
 }
+
+/** The lines that a result of one of these checks offers to copy. */
+export const linesToCopy = ({ data: { copy } }: TestResult): readonly string[] =>
+  Array.isArray(copy) ? copy.filter((line) => typeof line === 'string') : [];
 
 const WRITING = /\b(ALL PRIVILEGES|INSERT|UPDATE|DELETE|DROP|ALTER|CREATE|TRUNCATE|SUPER|FILE|GRANT OPTION)\b/i;
 
@@ -63,21 +66,15 @@ function* judgeRights({ questions: requests, passed, besides = [], copy }: Right
   return fail(first.code, told.map(({ reason }) => reason).join('; '), evidence, { ...first.data, ...lines });
 }
 
-/** Database and user of a store's address; the user as it is written in a grant. */
-function partsOf(url: Secret | undefined): { readonly database: string; readonly user: string } {
-  const { pathname, username } = new URL(url?.reveal() ?? 'mysql://host');
-  return { database: decodeURIComponent(pathname.slice(1)), user: decodeURIComponent(username) };
-}
-
 const readLines = (ctx: CheckContext): readonly string[] => {
-  const { database, user } = partsOf(ctx.cluster.mysql?.url);
+  const { database, user } = accountOf(ctx.cluster.mysql?.url);
   return readGrants(ctx.contract, database, user);
 };
 const writeLines = ({ cluster: { mysql } }: CheckContext): readonly string[] => {
-  const { database, user } = partsOf(mysql?.writeUrl);
+  const { database, user } = accountOf(mysql?.writeUrl);
   return writeGrants(database, user);
 };
-const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [redisAcl(partsOf(redis?.url).user || 'default')];
+const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [redisAcl(accountOf(redis?.url).user || 'default')];
 
 /** Without MySQL none of its accounts is missed. */
 const mysqlLacks =

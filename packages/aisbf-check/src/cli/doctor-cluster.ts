@@ -4,9 +4,10 @@ import type { JudgedCase } from '../diagnose/rule.js';
 import type { TestResult } from '../model/test-result.js';
 import { runChecks } from '../run/run-checks.js';
 import type { Complaint } from './complaint.js';
-import { storeChecks } from './doctor-checks.js';
+import { linesToCopy, storeChecks } from './doctor-checks.js';
 import { nameComplaints, resolveAll, sameNodeComplaints } from './doctor-names.js';
 import { authenticationComplaints, tokenComplaint } from './doctor-tokens.js';
+import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
 
 const stateOf = (status: TestResult['status']): Complaint['state'] =>
   status === 'pass' ? 'ok' : status === 'fail' || status === 'unknown' ? 'problem' : 'note';
@@ -35,12 +36,10 @@ function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: Judged
     }));
 }
 
-const isText = (value: unknown): value is string => typeof value === 'string';
-
 /** What a check of the doctor's own says of a store. */
 function storeComplaint(id: string, title: string, result: TestResult): Complaint {
-  const { copy } = result.data;
-  const lines = Array.isArray(copy) ? { copy: copy.filter(isText) } : {};
+  const copy = linesToCopy(result);
+  const lines = copy.length === 0 ? {} : { copy };
   return { title: id, state: stateOf(result.status), detail: result.status === 'pass' ? title : result.reason, ...lines };
 }
 
@@ -63,9 +62,10 @@ const LOOKED_AT: readonly string[] = ['node-health', 'identities', 'clock-skew',
 export async function examineCluster(cluster: Cluster, signal: AbortSignal): Promise<readonly Complaint[]> {
   const sent = allChecks.filter(({ id }) => LOOKED_AT.includes(id));
   const readOnly: Cluster = { ...cluster, allow: [], waivers: [] };
+  const traffic = trafficCheck(cluster);
   const [names, { view }] = await Promise.all([
     resolveAll(cluster),
-    runChecks({ cluster: readOnly, checks: [...sent, ...storeChecks], signal }),
+    runChecks({ cluster: readOnly, checks: [...sent, ...storeChecks, traffic], signal }),
   ]);
   const stores = storeChecks.map(({ id, title, layer }): Complaint => {
     const result = view.cells.find(({ cell }) => cell.check === id)?.verdict;
@@ -97,5 +97,6 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...authenticationComplaints(view.cells),
     // What is missing or rejected is said once, however many checks need it.
     ...stores.filter(({ detail }, at) => stores.findIndex((one) => one.detail === detail) === at),
+    ...trafficComplaints(view.cells.find(({ cell }) => cell.check === traffic.id)?.verdict, cluster),
   ];
 }

@@ -1,4 +1,5 @@
 import type { Contract } from '../contracts/contract.js';
+import type { Secret } from '../model/secret.js';
 
 /** Columns that checks read, by table. Of all other columns only the names are needed, which REFERENCES shows without their values. */
 const READ: Readonly<Record<string, readonly string[]>> = {
@@ -12,6 +13,12 @@ const READ: Readonly<Record<string, readonly string[]>> = {
   user_token_usage: ['token_id', 'provider_id'],
   providers: ['name', 'type', 'enabled'],
 };
+
+/** Database and user of a store's address; the user as it is written in a grant. */
+export function accountOf(url: Secret | undefined): { readonly database: string; readonly user: string } {
+  const { pathname, username } = new URL(url?.reveal() ?? 'mysql://host');
+  return { database: decodeURIComponent(pathname.slice(1)), user: decodeURIComponent(username) };
+}
 
 const quoted = (name: string): string => (/^\w+$/.test(name) ? name : `\`${name.replaceAll('`', '``')}\``);
 /** `'%'` stands for the client host of the account. */
@@ -27,6 +34,10 @@ export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'
   });
   return [`GRANT REFERENCES ON ${quoted(database)}.* ${to}`, ...tables];
 }
+
+/** The optional grant with which `doctor` finds the routes that applications call. */
+export const trafficGrant = (database: string, user: string): string =>
+  `GRANT SELECT (id, user_id, provider_id, model_name, rotation_id, autoselect_id, timestamp) ON ${quoted(database)}.token_usage TO ${named(user)};`;
 
 /** The grants that the account in `mysql.writeUrl` needs for canary rows. It finds the user by name, so it reads two columns of `users`. */
 export const writeGrants = (database: string, user: string): readonly string[] => [

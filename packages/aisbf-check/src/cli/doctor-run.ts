@@ -27,6 +27,8 @@ export interface DoctorOptions {
 
 const MARK = { ok: '✓', problem: '✗', note: '–' } as const;
 
+const SPECS_HINT = "# Paste these into a spec file. The counts include the chats of aisbf-check, except the test user's.";
+
 function nodeVersion(): Complaint {
   const { engines } = packageInfo();
   const fits = satisfies(process.versions.node, engines.node);
@@ -88,10 +90,13 @@ function render(complaints: readonly Complaint[], color: boolean): string {
   const paint = { ok: style.green, problem: style.red, note: style.dim };
   const width = Math.max(...complaints.map(({ title }) => title.length));
   return complaints
-    .map(({ title, state, detail, copy = [] }) => {
-      const lines = copy.length === 0 ? [] : ['run this, with the host of the account:', ...copy];
-      return `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}\n${lines.map((line) => `    ${line}\n`).join('')}`;
-    })
+    .flatMap(({ title, state, detail, copy = [], specs = [] }) => [
+      `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}`,
+      ...(copy.length === 0 ? [] : ['run this, with the host of the account:', ...copy]).map((line) => `    ${line}`),
+      // Indentation has a meaning in YAML, so these lines begin in the first column.
+      ...(specs.length === 0 ? [] : ['', SPECS_HINT, ...specs, '']),
+    ])
+    .map((line) => `${line}\n`)
     .join('');
 }
 
