@@ -156,11 +156,13 @@ test('gate does not pick up a configuration of the place where it is run', async
   expect(await place.run('gate', '--cluster', file)).toMatchObject({ exitCode: 0 });
 });
 
-test('doctor looks at nodes and tokens', async () => {
+test('doctor looks at nodes, tokens and spec files', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
-  const file = await place.write('c.yaml', tinyClusterFile([one]));
+  const file = await place.write('c.yaml', `${tinyClusterFile([one])}\nspecs: [named.yaml]\n`);
+  for (const name of ['named', 'forgotten']) await place.write(`${name}.yaml`, `- { name: ${name}, as: ops, request: GET /version }\n`);
   const ran = await place.run('doctor', '--cluster', file);
+  expect(ran.stdout).toMatch(/✓ specs +1 spec loaded from 1 file\n– spec files +not run, .*: forgotten\.yaml\n/);
   expect(ran.stdout).toMatch(/✓ node n1 /);
   expect(ran.stdout).toMatch(/✓ token of ops /);
   expect(ran.exitCode).toBe(0);

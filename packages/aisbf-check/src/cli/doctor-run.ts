@@ -12,6 +12,7 @@ import { packageWith } from './command-packages.js';
 import type { Complaint } from './complaint.js';
 import { examineCluster } from './doctor-cluster.js';
 import { proxyComplaints } from './doctor-proxy.js';
+import { specComplaints } from './doctor-specs.js';
 import { onInterrupt } from './interrupt.js';
 import { type Io, reportStyle } from './io.js';
 import { NotInstalled } from './not-installed.js';
@@ -80,6 +81,7 @@ async function clusterPart(options: DoctorOptions, io: Io): Promise<readonly Com
   return [
     ...(mistakes.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : mistakes),
     ...own.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
+    ...(await specComplaints(cluster, file)),
     ...proxyComplaints(cluster, io.env),
     ...(await examineCluster(cluster, interrupt.signal)),
   ];
