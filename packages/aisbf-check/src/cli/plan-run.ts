@@ -2,6 +2,7 @@ import { pick } from 'es-toolkit';
 import { sentinelFirst } from '../checks/scenarios/sentinel-routes.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { caseId } from '../model/case-id.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import { declaredContract } from '../probe/decide.js';
 import { MAX_REPEATED, planRun } from '../probe/plan.js';
 import type { ShardOf } from '../probe/shard.js';
@@ -27,6 +28,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const cells = plan.cells.map(({ cell }, at) => ({
     id: caseId(cell),
     check: cell.check,
+    ...(cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {}),
     ...(plan.costs[at] ?? { requests: 0, completions: 0 }),
   }));
   const tokens = plan.worstCase.completions * TOKENS_OF_ONE;

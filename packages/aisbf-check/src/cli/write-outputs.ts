@@ -1,5 +1,5 @@
 import { appendFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { runnable } from '../model/runnable.js';
 import { makeFolder } from '../record/make-folder.js';
 import { messageOf } from '../record/record-error.js';
@@ -15,6 +15,9 @@ import { checkWritable } from './writable.js';
 
 /** The one file that a GitHub step's own words share with ours. */
 const JOB_SUMMARY = 'GITHUB_STEP_SUMMARY';
+
+const folderInRepository = ({ cwd, env }: Io): string | undefined =>
+  env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
 
 /**
  * Before any probe is sent: every file and folder must be writable, or a whole run would be for nothing.
@@ -33,14 +36,15 @@ export async function writeFiles(
   { reports }: Outputs,
   assessment: Assessment,
   context: Pick<ReportContext, 'all' | 'sections'>,
-  { cwd, env }: Io,
+  io: Io,
 ): Promise<void> {
+  const { cwd, env } = io;
   const summary = env[JOB_SUMMARY] ? resolve(cwd, env[JOB_SUMMARY]) : undefined;
   for (const output of reports) {
     const file = fileOf(output);
     if (file === undefined) continue;
     const { reporter, option } = output;
-    const text = runnable(await reporter.render(assessment, { color: false, ...context }));
+    const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
     try {
       makeFolder(dirname(file));
       await (file === summary ? appendFile : replaceFile)(file, text);
@@ -55,9 +59,10 @@ export async function writeFiles(
 
 /** Prints the reports that go to stderr and stdout. */
 export async function print({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
+  const context = { all, folderInRepository: folderInRepository(io) };
   for (const { reporter, to } of reports) {
-    if (to === 'stderr') io.stderr.write(await reporter.render(assessment, { color: false, all }));
-    if (to === 'stdout') io.stdout.write(await reporter.render(assessment, { ...reportStyle(io), all }));
+    if (to === 'stderr') io.stderr.write(await reporter.render(assessment, { color: false, ...context }));
+    if (to === 'stdout') io.stdout.write(await reporter.render(assessment, { ...reportStyle(io), ...context }));
   }
 }
 

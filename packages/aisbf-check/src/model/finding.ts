@@ -75,6 +75,8 @@ export interface Finding {
   readonly next: string;
   /** Ids of the checks with cells it explains. */
   readonly checks: readonly string[];
+  /** The names of the specs that it explains. It is left out if there are none. */
+  readonly specs?: readonly string[];
   readonly attribution: AttributionKind;
   readonly rivals: readonly (readonly Suspect[])[];
   readonly waived: Waived | null;

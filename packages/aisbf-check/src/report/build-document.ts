@@ -14,6 +14,7 @@ import type { CheckSummary, Document } from './document.js';
 import { allowOptions, inconclusiveOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
 import { remarksOf } from './remarks.js';
+import { summarizeSpecs } from './specs/spec-summary.js';
 import { timingOf } from './timing-of.js';
 
 export interface DocumentOptions {
@@ -53,6 +54,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view);
+  const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = gapsIn(view.record);
   // A shard names no cause, so it cannot tell which failures have none.
@@ -65,6 +67,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     exitCode,
     findings,
     checks: summaries.map((summary) => sayNeeds(summary, view, checks)),
+    ...(specs.length === 0 ? {} : { specs }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
     inconclusive: exitCode === 2 ? inconclusiveOf(view, checks, explained) : [],

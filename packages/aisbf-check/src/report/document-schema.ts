@@ -47,17 +47,57 @@ const finding = z.looseObject({
   firstCheck: z.string(),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
+  specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),
   rivals: z.array(z.array(suspect)),
   waived: reprieve.nullable(),
   changes: z.array(change).exactOptional().describe('Changes in the cluster since the last green run that touch its suspects.'),
 });
 
+const status = z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']);
+
 const checkSummary = z.looseObject({
   id: z.string(),
-  verdict: z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']),
+  verdict: status,
   cells: z.looseObject({ pass: count, fail: count, unknown: count, notEvaluated: count }),
   reason: z.string().nullable(),
+});
+
+const specTest = z.looseObject({
+  id: z.string().describe('The test case id.'),
+  node: z.string().exactOptional().describe('Absent through the balancer, and for a spec that only reads the stores.'),
+  entry: z.enum(['direct', 'balancer']).exactOptional(),
+  identity: z.string().exactOptional().describe('Absent for a test without a token.'),
+  vantage: z.string().exactOptional().describe('The place that sent it, if the cluster was probed from several.'),
+  status,
+  latencyMs: z.number().nullable().describe('The time that its steps took; null if nothing was sent.'),
+  reason: z.string(),
+  flaky: z.literal(true).exactOptional().describe('It passed only after a repetition.'),
+  allow: z.string().exactOptional().describe('The permissions that a skipped test needs, as the value of --allow.'),
+  convergedAfterMs: z
+    .record(z.string(), z.number())
+    .exactOptional()
+    .describe('For a step with `within`: how long each node took to meet it.'),
+  failure: z
+    .looseObject({
+      file: z.string(),
+      line: count,
+      column: count,
+      expected: z.string().exactOptional(),
+      received: z.string().exactOptional(),
+    })
+    .exactOptional()
+    .describe('The expectation or step that failed.'),
+});
+
+const spec = z.looseObject({
+  name: z.string(),
+  file: z.string().describe('Relative to the working directory of the run.'),
+  line: count,
+  tags: z.array(z.string()),
+  severity: z.enum(['error', 'warning']),
+  status: status.describe('The worst status of its tests.'),
+  tests: z.array(specTest).describe('One for each target and identity.'),
 });
 
 const share = z.number().min(0).exactOptional();
@@ -110,6 +150,7 @@ export const documentSchema = z
     exitCode: z.union([z.literal(0), z.literal(1), z.literal(2)]),
     findings: z.array(finding).describe('Most severe first.'),
     checks: z.array(checkSummary),
+    specs: z.array(spec).exactOptional().describe('The specs that the run selected; absent if there are none.'),
     convergence: z.array(convergence).exactOptional().describe('When each node showed each change.'),
     coverage: z.looseObject({
       evaluated: count.describe('Checks of which at least one test case passed or failed.'),

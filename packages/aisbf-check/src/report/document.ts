@@ -6,6 +6,7 @@ import type { Convergence } from './convergence.js';
 import type { Coverage } from './coverage-summary.js';
 import type { Inconclusive } from './inconclusive.js';
 import type { ProxyDocument } from './proxy-text.js';
+import type { SpecSummary } from './specs/spec-summary.js';
 import type { Timing } from './timing-of.js';
 
 export interface CheckSummary {
@@ -24,6 +25,8 @@ export interface Document {
   readonly exitCode: 0 | 1 | 2;
   readonly findings: readonly Finding[];
   readonly checks: readonly CheckSummary[];
+  /** The specs that the run selected, in the order of their files. It is left out if there are none. */
+  readonly specs?: readonly SpecSummary[];
   /** Of checks that make changes and watch them arrive; left out where none did. */
   readonly convergence?: readonly Convergence[];
   /** How much of the cluster the run looked at. */

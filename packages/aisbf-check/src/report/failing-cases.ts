@@ -1,6 +1,7 @@
 import { groupedBy } from '../diagnose/look.js';
 import type { JudgedCase, RunView } from '../diagnose/rule.js';
 import { repeatCommand } from './repeat.js';
+import { isSpecCase } from './specs/spec-cases.js';
 import type { Style } from './style.js';
 import { MARKS, plural } from './words.js';
 import { wrap } from './wrap.js';
@@ -39,7 +40,9 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   ];
 }
 
-function troubledIn({ cells }: RunView): { readonly troubled: readonly JudgedCase[]; readonly counts: string } {
+/** Failures of specs are left out: they have a section of their own. */
+function troubledIn(view: RunView): { readonly troubled: readonly JudgedCase[]; readonly counts: string } {
+  const cells = view.cells.filter((testCase) => !isSpecCase(testCase));
   const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cells.filter(({ verdict }) => verdict.status === 'unknown');
   const counts = [

@@ -1,6 +1,7 @@
 import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';
+import { oneLine } from './one-line.js';
 import type { Style } from './style.js';
 import { alternativeWords, evidenceWords, FIX_WORDS, plural, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
@@ -8,6 +9,7 @@ import { wrap } from './wrap.js';
 const LABEL = 13;
 /** Facts shown of one finding; the document has all. */
 const MAX_FACTS = 6;
+const MAX_SPECS = 6;
 
 function field(label: string, text: string, style: Style, width: number): string {
   return `  ${style.dim(label.padEnd(LABEL))}${wrap(text, width, LABEL + 2)}`;
@@ -25,6 +27,12 @@ export function evidenceLines(finding: Finding): readonly string[] {
   const { inside, facts } = finding.evidence;
   const counts = evidenceWords(finding);
   return [...(inside.of === 0 || facts[0] === counts ? [] : [counts]), ...facts.slice(0, MAX_FACTS)];
+}
+
+/** The names of the specs that a finding explains, one a line. The document has all of them. */
+export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): readonly string[] {
+  const shown = specs.length > limit ? specs.slice(0, limit - 1) : specs;
+  return [...shown.map((name) => oneLine(name)), ...(shown.length === specs.length ? [] : [`and ${specs.length - shown.length} more`])];
 }
 
 function untilWords({ expires, daysLeft }: Waived): string {
@@ -60,6 +68,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
     .slice(0, brief ? 2 : undefined)
     .entries())
     lines.push(add(at === 0 ? 'evidence' : '', text));
+  for (const [at, text] of explainedSpecLines(finding, brief ? 2 : MAX_SPECS).entries()) lines.push(add(at === 0 ? 'specs' : '', text));
   for (const [at, text] of changeLines(finding.changes).entries()) lines.push(add(at === 0 ? 'changed' : '', text));
   if (!brief && finding.symptom !== null) lines.push(add('symptom', SYMPTOM_WORDS[finding.symptom]));
   if (!brief && finding.layer !== null) lines.push(add('layer', finding.layer));

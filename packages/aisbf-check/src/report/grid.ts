@@ -1,16 +1,8 @@
-import type { Formatter } from 'picocolors/types.js';
 import type { RunView } from '../diagnose/rule.js';
-import type { ResultStatus } from '../model/test-result.js';
 import { foldedGrid } from './folded-grid.js';
 import { type Grid, gridOf } from './grid-data.js';
 import { plainTable } from './plain-table.js';
-import type { Style } from './style.js';
-
-const paintOf = (style: Style, status: ResultStatus): Formatter => {
-  if (status === 'pass') return style.green;
-  if (status === 'fail') return style.red;
-  return status === 'unknown' ? style.yellow : style.dim;
-};
+import { paintOf, type Style } from './style.js';
 
 function table({ columns, rows }: Grid, style: Style): string {
   return plainTable(

@@ -2,6 +2,7 @@ import type { Gap } from '../record/gaps.js';
 import { declarationIn, labelOf } from './additions.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { Document } from './document.js';
+import { lackingPermissionText } from './specs/spec-rows.js';
 import { plural } from './words.js';
 
 export interface Headline {
@@ -28,7 +29,8 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
   const passed = checks.reduce((sum, { cells }) => sum + cells.pass, 0);
-  return `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}.${notTestedText(document, brief)}`;
+  const skipped = lackingPermissionText(document.specs);
+  return `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}.${skipped === '' ? '' : ` ${skipped}`}${notTestedText(document, brief)}`;
 }
 
 /** Checks with test cases that have no result, unless they only lack a declaration or a permission. */

@@ -1,11 +1,16 @@
 import type { TestCase } from 'junit-report-builder';
+import { casesOf } from '../diagnose/look.js';
 import type { JudgedCase, RunView } from '../diagnose/rule.js';
 import type { Finding } from '../model/finding.js';
+import type { Spec } from '../model/spec.js';
+import type { TestResult } from '../model/test-result.js';
 import type { Document } from './document.js';
 import { renderFinding, waivedWords } from './finding-text.js';
 import { newJUnit } from './junit-builder.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
+import { specDataOf, specOf, specTestName } from './specs/spec-cases.js';
+import { caseFailure, failureText } from './specs/spec-failures.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 
@@ -18,36 +23,63 @@ const NO_CHARACTER = /[^\t\n\r\u{20}-\u{7e}\u{a0}-\u{d7ff}\u{e000}-\u{fffd}\u{10
 /** A text for XML, to be escaped by whoever builds it. */
 const xmlText = (text: string): string => text.replace(NO_CHARACTER, '\ufffd');
 
+/** The builder escapes only the first `]]>` of a CDATA section. A second one would end the section, and the rest would be read as XML. */
+function cdataText(text: string): string {
+  const afterFirst = text.indexOf(']]>') + 1;
+  return text.slice(0, afterFirst) + text.slice(afterFirst).replaceAll(']]>', ']]]]><![CDATA[>');
+}
+
 /** Columns of a finding's text: pipelines show it in a narrow box. */
 const WIDTH = 100;
 
-/** The builder's `skipped` takes no reason, so it is put on the element while it is built. */
-function skipWithReason(testCase: TestCase, reason: string): void {
-  testCase.skipped();
+/** Changes the element of a test case while it is built, for what the builder has no method for. */
+function onBuild(testCase: TestCase, change: (element: ReturnType<TestCase['build']>) => void): void {
   const build = testCase.build.bind(testCase);
   testCase.build = (parent) => {
     const element = build(parent);
-    for (const child of element.children) {
-      if ('name' in child && child.name === 'skipped' && 'att' in child && typeof child.att === 'function')
-        child.att('message', reason).txt(reason);
-    }
+    change(element);
     return element;
   };
 }
 
-/** A reason is also the element's text: GitLab shows that, or else the attributes as a hash (its lib/gitlab/ci/parsers/test/junit.rb). */
+function skipWithReason(testCase: TestCase, reason: string): void {
+  testCase.skipped();
+  onBuild(testCase, ({ children }) => {
+    for (const child of children) {
+      if ('name' in child && child.name === 'skipped' && 'att' in child && typeof child.att === 'function')
+        child.att('message', reason).txt(reason);
+    }
+  });
+}
+
+/** The element always has a text: GitLab shows that, or else the attributes as a hash (its lib/gitlab/ci/parsers/test/junit.rb). */
+function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string): void {
+  if (flaky === true) testCase.property('flaky', 'true');
+  if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
+  else if (status === 'unknown') testCase.error(reason, code, cdataText(text));
+  else if (status !== 'pass') skipWithReason(testCase, reason);
+}
+
 function fill(testCase: TestCase, judged: JudgedCase, view: RunView): void {
   const { verdict } = judged;
   const decisive = verdict.evidence[0] === undefined ? undefined : view.seen.get(verdict.evidence[0]);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
-  if (verdict.flaky === true) testCase.property('flaky', 'true');
-  if (verdict.status === 'pass') return;
-  if (verdict.status === 'fail') testCase.failure(verdict.reason, verdict.code).stacktrace(verdict.reason);
-  else if (verdict.status === 'unknown') testCase.error(verdict.reason, verdict.code, verdict.reason);
-  else skipWithReason(testCase, verdict.reason);
-  const command = repeatCommand(judged, view);
-  if (command !== undefined) testCase.standardOutput(`Repeat it with:\n${command}`);
+  fillResult(testCase, verdict, verdict.reason);
+  const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
+  if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
+}
+
+/** The test of a spec points at the line that failed, or else at the spec. */
+function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView): void {
+  const { id, cell, verdict } = judged;
+  const failure = caseFailure(judged, view);
+  testCase.className(spec.file).name(specTestName(cell));
+  testCase.file(failure?.file ?? spec.file).time((specDataOf(verdict).latencyMs ?? 0) / 1000);
+  onBuild(testCase, (element) => element.att('line', (failure?.at ?? spec.at).line));
+  const properties = { id, node: cell.node, entry: cell.entry, identity: cell.identity };
+  for (const [name, value] of Object.entries(properties)) if (value !== undefined) testCase.property(name, value);
+  fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
 }
 
 /** A finding as a test case: failed, with all that the terminal says of it, or skipped while it is waived. */
@@ -55,7 +87,9 @@ function fillFinding(testCase: TestCase, finding: Finding, record: string | null
   const { id, title, waived } = finding;
   testCase.className(id).name(title);
   if (waived === null)
-    testCase.failure(title, id).stacktrace(terminalText(renderFinding(finding, { style: styleOf(false), width: WIDTH, record })));
+    testCase
+      .failure(title, id)
+      .stacktrace(cdataText(terminalText(renderFinding(finding, { style: styleOf(false), width: WIDTH, record }))));
   else skipWithReason(testCase, `waived ${waivedWords(waived)}`);
 }
 
@@ -76,8 +110,11 @@ export function renderJUnit(view: RunView, document: Document): string {
     const suite = report.testSuite().name(id).timestamp(view.record.started.at);
     suite.property('verdict', verdict);
     if (reason !== null) suite.property('reason', reason);
-    for (const judged of view.cells) {
-      if (judged.cell.check === id && judged.verdict.status !== 'not-applicable') fill(suite.testCase(), judged, view);
+    for (const judged of casesOf(view, id)) {
+      if (judged.verdict.status === 'not-applicable') continue;
+      const spec = specOf(judged, view);
+      if (spec === undefined) fill(suite.testCase(), judged, view);
+      else fillSpecTest(suite.testCase(), judged, spec, view);
     }
   }
   return xmlText(report.build());

@@ -9,6 +9,9 @@ export const markdownText = (text: string): string =>
     .replace(/[\\`*_{}[\]<>()#+!|~&]/g, '\\$&')
     .replaceAll('@', '@\u200b');
 
+/** A row of a table. The cells must be escaped already. */
+export const markdownRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+
 /** A code block that its own text cannot end. */
 export function markdownCode(text: string, language: string): string {
   const longest = Math.max(0, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));

@@ -5,21 +5,21 @@ import { spentBy } from '../record/spent.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupsOf } from './failing-cases.js';
-import { evidenceLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, reproduceCommand } from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
-import { markdownCode, markdownText } from './markdown-text.js';
+import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
 import { proxyText } from './proxy-text.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeText } from './single-node.js';
+import { isSpecCase } from './specs/spec-cases.js';
+import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationOf } from './truncation.js';
 import { alternativeWords, FIX_WORDS, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
 
 /** Groups of failed tests shown before the rest is only counted. */
 const MAX_GROUPS = 12;
-
-const row = (cases: readonly string[]): string => `| ${cases.join(' | ')} |`;
 
 /** Blocks that show after a click; empty where all of them are. */
 function folded(summary: string, blocks: readonly string[]): string {
@@ -31,6 +31,7 @@ function renderFinding(finding: Finding, record: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const fields: readonly (readonly [string, string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
+    ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
     ['changed', changeLines(finding.changes).map(markdownText).join('<br>')],
     ['symptom', symptom === null ? '' : SYMPTOM_WORDS[symptom]],
     ['layer', layer ?? ''],
@@ -44,10 +45,10 @@ function renderFinding(finding: Finding, record: string | null): string {
       waived === null ? '' : markdownText(`until ${waived.expires}: ${waived.reason}${waived.link === undefined ? '' : ` ${waived.link}`}`),
     ],
   ];
-  const rows = fields.filter(([, text]) => text !== '').map(([label, text]) => row([label, text]));
+  const rows = fields.filter(([, text]) => text !== '').map(([label, text]) => markdownRow([label, text]));
   return [
     `### ${(waived === null ? severity : 'waived').toUpperCase()}: ${markdownText(title)}`,
-    [row(['', '']), row(['---', '---']), ...rows].join('\n'),
+    [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
     'Next:',
     markdownCode(next, 'sh'),
   ].join('\n\n');
@@ -70,8 +71,14 @@ const HEADLINE: Readonly<Record<Document['verdict'], string>> = {
 function renderGrid(view: RunView): string {
   const { columns, rows } = gridOf(view);
   if (rows.length === 0) return '';
-  const lines = rows.map(({ check, marks }) => row([check, ...marks.map((mark) => mark?.text ?? '')]));
-  return [row(['check', ...columns.map(markdownText)]), row(['---', ...columns.map(() => '---')]), ...lines, '', LEGEND].join('\n');
+  const lines = rows.map(({ check, marks }) => markdownRow([check, ...marks.map((mark) => mark?.text ?? '')]));
+  return [
+    markdownRow(['check', ...columns.map(markdownText)]),
+    markdownRow(['---', ...columns.map(() => '---')]),
+    ...lines,
+    '',
+    LEGEND,
+  ].join('\n');
 }
 
 function renderConvergence(view: RunView): string {
@@ -81,9 +88,9 @@ function renderConvergence(view: RunView): string {
       [
         markdownText(title),
         '',
-        row(['change', ...columns.map(markdownText)]),
-        row(['---', ...columns.map(() => '---')]),
-        ...rows.map((cases) => row(cases.map(markdownText))),
+        markdownRow(['change', ...columns.map(markdownText)]),
+        markdownRow(['---', ...columns.map(() => '---')]),
+        ...rows.map((cases) => markdownRow(cases.map(markdownText))),
       ].join('\n'),
     )
     .join('\n\n');
@@ -94,8 +101,9 @@ function renderOpenChecks({ checks }: Document): string {
 }
 
 function renderCases(view: RunView): string {
-  const red = view.cells.filter(({ verdict }) => verdict.status === 'fail');
-  const unknown = view.cells.filter(({ verdict }) => verdict.status === 'unknown');
+  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
+  const red = cases.filter(({ verdict }) => verdict.status === 'fail');
+  const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
   const groups = groupsOf([...red, ...unknown], false);
   if (groups.length === 0) return '';
   const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells }) => {
@@ -138,6 +146,7 @@ export function renderMarkdown(view: RunView, document: Document): string {
     headlineText(view, document),
     document.proxy === undefined ? '' : `Proxy: ${markdownText(proxyText(document.proxy))}`,
     ...[...live, ...waived].map((finding) => renderFinding(finding, document.record)),
+    renderSpecsMarkdown(view, document),
     folded('Results by check and node', [renderGrid(view), renderConvergence(view)]),
     folded('Not tested, and why', [renderOpenChecks(document)]),
     renderCases(view),

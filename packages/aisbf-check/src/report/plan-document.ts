@@ -11,7 +11,14 @@ export interface PlanDocument {
   /** True where the contract, or its release, is found by asking, so that the run may come to another plan. */
   readonly assumed: boolean;
   readonly allow: readonly Allowance[];
-  readonly cells: readonly { readonly id: CaseId; readonly check: string; readonly requests: number; readonly completions: number }[];
+  readonly cells: readonly {
+    readonly id: CaseId;
+    readonly check: string;
+    /** The name of the spec that the test case belongs to. */
+    readonly spec?: string;
+    readonly requests: number;
+    readonly completions: number;
+  }[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
   /** More requests at most, where a failure has several explanations. */

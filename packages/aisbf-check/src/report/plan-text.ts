@@ -1,3 +1,5 @@
+import { groupedBy } from '../diagnose/look.js';
+import { oneLine } from './one-line.js';
 import type { PlanDocument } from './plan-document.js';
 import { proxyText } from './proxy-text.js';
 import { styleOf } from './style.js';
@@ -11,17 +13,33 @@ const money = (amount: number): string => String(Number(amount.toFixed(6)));
 
 const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
 
+type PlannedCases = PlanDocument['cells'];
+
+const MAX_SPECS = 50;
+
+function costText(cases: PlannedCases): string {
+  const requests = sum(cases.map((testCase) => testCase.requests));
+  const completions = sum(cases.map((testCase) => testCase.completions));
+  const spends = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
+  const most = requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${spends}`;
+  return `${plural(cases.length, 'test case').padEnd(14)} ${most}`;
+}
+
 function checkLines({ cells }: PlanDocument): readonly string[] {
-  const ids = [...new Set(cells.map(({ check }) => check))];
-  const width = Math.max(0, ...ids.map((id) => id.length));
-  return ids.map((id) => {
-    const own = cells.filter(({ check }) => check === id);
-    const requests = sum(own.map((testCase) => testCase.requests));
-    const completions = sum(own.map((testCase) => testCase.completions));
-    const spends = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
-    const most = requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${spends}`;
-    return `  ${id.padEnd(width)}  ${plural(own.length, 'test case').padEnd(14)} ${most}`;
-  });
+  const byCheck = [...groupedBy(cells, ({ check }) => check)];
+  const width = Math.max(0, ...byCheck.map(([id]) => id.length));
+  return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
+}
+
+/** The name of a spec comes last, because it may be long. */
+function specLines({ cells }: PlanDocument, all: boolean): readonly string[] {
+  const ofSpecs = cells.filter(({ spec }) => spec !== undefined);
+  const specs = [...groupedBy(ofSpecs, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
+  if (specs.length === 0) return [];
+  const shown = all ? specs : specs.slice(0, MAX_SPECS);
+  const width = shown.reduce((widest, { cost }) => Math.max(widest, cost.length), 0);
+  const rest = shown.length === specs.length ? [] : [`  … and ${specs.length - shown.length} more; --all lists each`];
+  return [`${plural(specs.length, 'spec')}:`, ...shown.map(({ name, cost }) => `  ${cost.padEnd(width)}  ${oneLine(name)}`), ...rest];
 }
 
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
@@ -71,6 +89,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const blocks = [
     `${style.bold(document.cluster)}  ${total}`,
     (options.all ? caseLines(document) : checkLines(document)).join('\n'),
+    specLines(document, options.all === true).join('\n'),
     document.notApplicable.map(({ check, why }) => `  ${style.dim(`not applicable ${check}: ${why}`)}`).join('\n'),
     document.problems.map((problem) => `  ${style.yellow('!')} ${wrap(problem, width, 4)}`).join('\n'),
     [

@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../diagnose/rule.js';
 import type { HttpRequest, ProbeRequest, RedisRequest, SqlRequest, SqlValue, TlsRequest } from '../model/probe-request.js';
 import { shellQuote, shellRedisUrl } from '../model/shell-quote.js';
 import { handshakeOf } from './handshake.js';
+import { isSpecCase } from './specs/spec-cases.js';
 
 function sqlLiteral(value: SqlValue): string {
   if (value === null) return 'NULL';
@@ -72,7 +73,8 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
   const requests = judged.verdict.evidence.flatMap((key) => view.seen.get(key)?.question ?? []);
   // Stable: among equals the result's own order stands, decisive evidence first.
-  const ordered = [...requests].sort((a, b) => rank(a, judged) - rank(b, judged));
+  // The step of a spec that failed may have gone to another node than the test's own.
+  const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of ordered) {
     const command = commandOf(request, judged, view);
     if (command !== undefined) return command;

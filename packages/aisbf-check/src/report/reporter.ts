@@ -10,6 +10,8 @@ export interface ReportContext {
   readonly width?: number | undefined;
   /** Every failing test case with a command of its own. */
   readonly all: boolean;
+  /** The working directory, relative to the root of the repository in a GitHub job. Annotations name files from that root. */
+  readonly folderInRepository?: string | undefined;
   /** Sections for a page that another package made, as HTML. */
   readonly sections?: readonly string[];
 }

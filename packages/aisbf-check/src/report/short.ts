@@ -1,7 +1,7 @@
 import type { RunView } from '../diagnose/rule.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Document } from './document.js';
-import { evidenceLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, reproduceCommand } from './finding-text.js';
 import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
@@ -37,6 +37,7 @@ export function renderShort(view: RunView, document: Document): string {
           ...evidenceLines(first)
             .slice(0, MAX_EVIDENCE)
             .map((line, nth) => (nth === 0 ? `evidence: ${line}` : line)),
+          ...(first.specs === undefined ? [] : [`specs: ${explainedSpecLines(first).join('; ')}`]),
           ...(first.changes === undefined ? [] : [`changed: ${changeLines(first.changes).join('; ')}`]),
           `first check: ${first.firstCheck}`,
           `next: ${first.next}`,

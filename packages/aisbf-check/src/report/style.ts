@@ -1,4 +1,6 @@
 import pc from 'picocolors';
+import type { Formatter } from 'picocolors/types.js';
+import type { ResultStatus } from '../model/test-result.js';
 import { forOthersText } from './terminal-text.js';
 
 /** The colours of a report; every formatter is the identity where colour is off. */
@@ -18,6 +20,13 @@ export function styleOf(color: boolean): Style {
     yellow: forOthersText(yellow),
   };
 }
+
+/** The colour of a result. */
+export const paintOf = (style: Style, status: ResultStatus): Formatter => {
+  if (status === 'pass') return style.green;
+  if (status === 'fail') return style.red;
+  return status === 'unknown' ? style.yellow : style.dim;
+};
 
 /** Whether a stream takes colour: a terminal, and nobody said no (https://no-color.org: any value but the empty one counts). */
 export function takesColor(stream: { readonly isTTY?: boolean | undefined }, env: Readonly<Record<string, string | undefined>>): boolean {

@@ -7,6 +7,7 @@ import { EVERY_IDENTITY } from './coverage-summary.js';
 import type { Document } from './document.js';
 import { plainTable } from './plain-table.js';
 import { proxyText } from './proxy-text.js';
+import { isSpecCase, specTestName } from './specs/spec-cases.js';
 import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
@@ -14,7 +15,7 @@ import { wrap } from './wrap.js';
 /** Why tests were skipped that nothing can be added for. After a failure they are mostly its consequence, and the grid counts them. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const skipped = view.cells.filter((one) => one.verdict.status === 'not-evaluated' && !needsAddition(one));
+  const skipped = view.cells.filter((one) => one.verdict.status === 'not-evaluated' && !needsAddition(one) && !isSpecCase(one));
   const unnamed = skipped.filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
   const [check, ...others] = groupedBy(unnamed, ({ cell }) => cell.check).keys();
   if (check === undefined) return '';
@@ -45,7 +46,7 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
-  return `  ${style.dim('flaky'.padEnd(14))} ${wrap(`${first.id}: ${first.verdict.reason}${more}`, width, 17)}`;
+  return `  ${style.dim('flaky'.padEnd(14))} ${wrap(`${isSpecCase(first) ? specTestName(first.cell) : first.id}: ${first.verdict.reason}${more}`, width, 17)}`;
 }
 
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>

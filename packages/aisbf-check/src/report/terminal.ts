@@ -9,6 +9,7 @@ import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeOf } from './single-node.js';
+import { renderSpecFailures, renderSpecList } from './specs/spec-terminal.js';
 import { type Style, styleOf } from './style.js';
 import {
   renderConvergence,
@@ -116,11 +117,19 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   );
 }
 
-function renderScreen(report: Report, detail: Detail): string {
+/** A terminal shows the end of a long report, so the titles of the findings are repeated there. */
+const renderReminder = ({ document, style, width }: Report): string =>
+  lines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
+
+const renderSpecs = (report: Report, all: boolean): string =>
+  blocks(renderSpecFailures(report.view, report, all), renderSpecList(report.document, report, all));
+
+function renderScreen(report: Report, detail: Detail, specs = ''): string {
   const { view, document, additions, style, width } = report;
   const results = lines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
   return blocks(
-    (document.findings.length === 0 ? lines : blocks)(renderResult(report, detail), results),
+    (document.findings.length === 0 && specs === '' ? lines : blocks)(renderResult(report, detail), specs, results),
+    rowsOf(specs, width) > MAX_ROWS / 2 ? renderReminder(report) : '',
     lines(
       renderSkipped(view, document, style, width),
       renderNotes(report),
@@ -136,24 +145,26 @@ const rowsOf = (text: string, width: number): number =>
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
+/** Specs do not count against the screen: their author wants to see them, and they have limits of their own. */
 function renderFitting(report: Report, detail = MAX_DETAIL, [cut, ...later] = CUTS): string {
   const text = renderScreen(report, detail);
-  return cut === undefined || rowsOf(text, report.width) <= MAX_ROWS ? text : renderFitting(report, { ...detail, ...cut }, later);
+  if (cut !== undefined && rowsOf(text, report.width) > MAX_ROWS) return renderFitting(report, { ...detail, ...cut }, later);
+  return report.document.specs === undefined ? text : renderScreen(report, detail, renderSpecs(report, false));
 }
 
 function renderAll(report: Report): string {
   const { view, document, additions, style, width } = report;
   const failing = renderFailingCases(view, report);
-  const live = document.findings.filter(({ waived }) => waived === null);
+  const specs = renderSpecs(report, true);
   return blocks(
     renderResult(report, MAX_DETAIL),
+    specs,
     lines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
     lines(...additionLines(additions, ALL, width)),
     lines(renderOpenChecks(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
-    // A terminal shows the end, and the findings are above a long list by then.
-    failing === '' ? '' : lines(...live.map((finding) => findingHeadline(finding, style, width))),
+    failing === '' && specs === '' ? '' : renderReminder(report),
     renderEnd(report),
   );
 }

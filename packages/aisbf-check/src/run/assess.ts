@@ -14,6 +14,7 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { buildDocument } from '../report/build-document.js';
+import { withExplainedSpecs } from '../report/specs/explained-specs.js';
 
 export type { Assessment } from '../report/assessment.js';
 
@@ -57,7 +58,8 @@ export function assessWith(
   known: ReadonlyMap<CaseId, TestResult>,
 ): Assessment {
   const view = { ...judgeRecord(record, checks, contractOf, known), checks };
-  const found = onlyCertain(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
+  const certain = onlyCertain(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
+  const found = withExplainedSpecs(certain, view);
   const { baseline } = options;
   const diagnosis = baseline === undefined ? found : { ...found, findings: applyBaseline(found.findings, baseline, options.now) };
   const document = buildDocument(view, diagnosis, { checks, record: options.recordPath ?? null, failOn: options.failOn ?? 'error' });

@@ -1,11 +1,14 @@
 import type { Check } from '../../checks/core/check.js';
 import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import type { Finding } from '../../model/finding.js';
+import type { Spec } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import { renderFinding } from '../finding-text.js';
 import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
+import { specDataOf, specOf, specTestName } from '../specs/spec-cases.js';
+import { caseFailure, failureText } from '../specs/spec-failures.js';
 import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responsesOf } from './responses.js';
@@ -113,6 +116,29 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
   return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
 }
 
+/** The test of a spec is named and grouped as its author wrote it, and lasts as long as all its steps. */
+function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
+  const failure = caseFailure(judged, view);
+  const labels = { suite: spec.file, subSuite: spec.name, severity: SEVERITY_OF[spec.severity] };
+  const { latencyMs } = specDataOf(judged.verdict);
+  return {
+    ...general,
+    name: specTestName(judged.cell),
+    ...(failure === undefined ? {} : { trace: failureText(failure) }),
+    titlePath: [view.record.started.cluster.name, spec.file, spec.name],
+    labels: [
+      ...general.labels.filter(({ name }) => !(name in labels)),
+      ...present([...Object.entries(labels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
+    ],
+    parameters: [
+      ...general.parameters.filter(({ name }) => name !== 'part'),
+      { name: 'file', value: failure?.file ?? spec.file },
+      { name: 'line', value: String((failure?.at ?? spec.at).line) },
+    ],
+    stop: latencyMs === undefined ? general.stop : general.start + Math.round(latencyMs),
+  };
+}
+
 /** The case of one test case; undefined where it is not applicable, which has no test. */
 export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
@@ -121,7 +147,7 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
   const own = causes.get(id) ?? [];
   const cluster = view.record.started.cluster.name;
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
-  return {
+  const general: AllureCase = {
     name: nameOf(judged, check),
     status: STATUS_OF[verdict.status],
     ...(verdict.status === 'pass' ? {} : { message: verdict.reason }),
@@ -135,6 +161,8 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
     parameters: parametersOf(judged),
     ...spanOf(judged, view),
   };
+  const spec = specOf(judged, view);
+  return spec === undefined ? general : asSpecTest(general, judged, spec, view);
 }
 
 /** Columns of a finding's text where it is read in a browser. */

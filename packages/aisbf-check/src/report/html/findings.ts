@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
-import { evidenceLines, reproduceCommand, waivedWords } from '../finding-text.js';
+import { evidenceLines, explainedSpecLines, reproduceCommand, waivedWords } from '../finding-text.js';
 import { alternativeWords, FIX_WORDS, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
@@ -12,6 +12,7 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
   const fields: readonly (Field | undefined)[] = [
     ['evidence', html`${evidenceLines(finding).map((line) => html`<p>${line}</p>`)}`],
+    finding.specs && ['specs', html`${explainedSpecLines(finding).map((line) => html`<p>${line}</p>`)}`],
     finding.changes && ['changed', html`${changeLines(finding.changes).map((line) => html`<p>${line}</p>`)}`],
     symptom === null ? undefined : ['symptom', SYMPTOM_WORDS[symptom]],
     layer === null ? undefined : ['layer', layer],

@@ -9,6 +9,7 @@ import { headlineOf } from '../headline.js';
 import { repeatCommand } from '../repeat.js';
 import type { Reporter } from '../reporter.js';
 import { singleNodeText } from '../single-node.js';
+import { isSpecCase } from '../specs/spec-cases.js';
 import { truncationOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
 import { differencesOf } from './differences.js';
@@ -16,6 +17,7 @@ import { escapeControls } from './escape-controls.js';
 import { findingSection } from './findings.js';
 import type { Markup } from './markup.js';
 import { NOTHING } from './markup.js';
+import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
@@ -32,7 +34,8 @@ function gridTable(view: RunView): Markup {
 
 /** Failed and unknown test cases, alike ones together, each group with the command that repeats its first. */
 function failedTestCases(view: RunView, all: boolean): Markup {
-  const troubled = (['fail', 'unknown'] as const).flatMap((status) => view.cells.filter(({ verdict }) => verdict.status === status));
+  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
+  const troubled = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
   if (troubled.length === 0) return NOTHING;
   const groups = groupsOf(troubled, all).map(({ first, cells }) => {
     const { status, reason } = first.verdict;
@@ -76,7 +79,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${RESULT[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
 <body>${summary(assessment)}
 <main>${[...live, ...waived].map((finding) => findingSection(finding, document.record))}
-${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}
+${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
 ${differencesOf(view)}
 ${timelinePicture(view)}

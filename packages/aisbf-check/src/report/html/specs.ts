@@ -1,0 +1,54 @@
+import { html } from 'hono/html';
+import type { RunView } from '../../diagnose/rule.js';
+import type { Document } from '../document.js';
+import { targetText } from '../specs/spec-cases.js';
+import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
+import {
+  convergenceText,
+  lackingPermissionText,
+  latencyText,
+  type SpecRow,
+  STATUS_WORDS,
+  specRows,
+  statusCounts,
+} from '../specs/spec-rows.js';
+import type { SpecTestSummary } from '../specs/spec-summary.js';
+import { MARKS, plural } from '../words.js';
+import { type Markup, NOTHING } from './markup.js';
+
+const MAX_ROWS = 500;
+/** Further failures are folded, so that the list of specs stays within reach. */
+const MAX_OPEN_FAILURES = 5;
+const MAX_FAILURES = 100;
+
+function testItem(test: SpecTestSummary): Markup {
+  const details = [latencyText([test]), convergenceText([test]), test.status === 'pass' ? '' : test.reason].filter(Boolean);
+  return html`<li><span class="${test.status}">${STATUS_WORDS[test.status]}</span> ${targetText(test)} <span class="dim">${details.join(' · ')}</span></li>`;
+}
+
+function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
+  const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
+  const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${spec.tests.map(testItem)}</ul></details>`;
+  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergence === '' ? NOTHING : html`<p class="dim">${convergence}</p>`}</td></tr>`;
+}
+
+function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
+  const { position, targets, frame, fields, command } = failureDetails(failure, view);
+  const { status } = failure.first.verdict;
+  const repeat = command === undefined ? NOTHING : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
+  return html`<details ${isOpen ? 'open' : ''}><summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary><dl><dt>source</dt><dd><code>${position}</code><pre class="frame" tabindex="0">${frame}</pre></dd>${fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`)}${repeat}</dl></details>`;
+}
+
+/** The failures of specs, then a table of all specs in which a row opens to its tests. */
+export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
+  if (specs === undefined) return NOTHING;
+  const { rows, rest } = specRows(specs, all ? specs.length : MAX_ROWS);
+  const failures = specFailures(view, all);
+  const shown = all ? failures : failures.slice(0, MAX_FAILURES);
+  const note = (text: string): Markup => (text === '' ? NOTHING : html`<p>${text}</p>`);
+  // A failed run has no headline that would count the skipped specs.
+  return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(verdict === 'fail' ? lackingPermissionText(specs) : '')}
+${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
+${note(shown.length === failures.length ? '' : `… and ${plural(failures.length - shown.length, 'more failure')} of specs`)}
+<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(rest)}`;
+}

@@ -1,0 +1,35 @@
+import type { SourceLocation, Spec } from '../../model/spec.js';
+
+/** A spec in flow style or JSON can stand on one very long line. */
+const MAX_LINE_LENGTH = 110;
+const CHARACTERS_BEFORE_CARET = 40;
+
+/** Each control character becomes one space, so that the caret stays in its column. */
+const printable = (text: string): string => text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\ufeff]/gu, ' ').trimEnd();
+
+/** The part of a line that is shown, and the offset of the location in that part. */
+function excerpt({ text, column }: SourceLocation): { readonly text: string; readonly offset: number } {
+  const line = printable(text);
+  const offset = Math.min(Math.max(0, column - 1), line.length);
+  const start = line.length <= MAX_LINE_LENGTH ? 0 : Math.max(0, offset - CHARACTERS_BEFORE_CARET);
+  const end = start + MAX_LINE_LENGTH;
+  const before = start === 0 ? '' : '…';
+  return { text: `${before}${line.slice(start, end)}${end < line.length ? '…' : ''}`, offset: before.length + offset - start };
+}
+
+/**
+ * Shows the line that failed, below the first lines of its spec and of its step. The lines come from the record, because the file may have
+ * changed since the run, or be on another machine.
+ */
+export function codeFrame(spec: Spec, failed: SourceLocation): string {
+  const step = [...spec.steps, ...spec.cleanup].findLast(({ at }) => at.line <= failed.line)?.at;
+  const above = [spec.at, ...(step === undefined || step.line <= spec.at.line ? [] : [step])].filter(({ line }) => line < failed.line);
+  const width = String(failed.line).length;
+  const row = (mark: string, number: string, text: string): string => `${mark} ${number.padStart(width)} | ${text}`.trimEnd();
+  const { text, offset } = excerpt(failed);
+  return [
+    ...above.map((location) => row(' ', String(location.line), excerpt(location).text)),
+    row('>', String(failed.line), text),
+    row(' ', '', `${' '.repeat(offset)}^`),
+  ].join('\n');
+}

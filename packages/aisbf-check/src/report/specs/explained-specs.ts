@@ -1,0 +1,30 @@
+import { uniq } from 'es-toolkit';
+import type { Cause } from '../../diagnose/diagnosis.js';
+import type { RunView } from '../../diagnose/rule.js';
+import type { Finding } from '../../model/finding.js';
+import { casesBySpec } from './spec-cases.js';
+
+interface Explained {
+  readonly findings: readonly Finding[];
+  readonly causes: readonly Cause[];
+}
+
+/** Gives each finding the names of the specs that it explains. */
+export function withExplainedSpecs<T extends Explained>(diagnosis: T, view: RunView): T {
+  const notPassed = casesBySpec(view).flatMap(({ spec, cases }) =>
+    cases.filter(({ verdict }) => verdict.status !== 'pass').map(({ id }) => [id, spec.name] as const),
+  );
+  if (notPassed.length === 0) return diagnosis;
+  const specOfCase = new Map(notPassed);
+  const extended = new Map<Finding, Finding>();
+  for (const { finding, cells } of diagnosis.causes) {
+    const specs = uniq(cells.flatMap((id) => specOfCase.get(id) ?? []));
+    if (specs.length > 0) extended.set(finding, { ...finding, specs });
+  }
+  const extend = (finding: Finding): Finding => extended.get(finding) ?? finding;
+  return {
+    ...diagnosis,
+    findings: diagnosis.findings.map(extend),
+    causes: diagnosis.causes.map((cause) => ({ ...cause, finding: extend(cause.finding) })),
+  };
+}

@@ -1,0 +1,97 @@
+import { groupedBy } from '../../diagnose/look.js';
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { SourceLocation, Spec } from '../../model/spec.js';
+import { oneLine } from '../one-line.js';
+import { repeatCommand } from '../repeat.js';
+import { codeFrame } from './code-frame.js';
+import { casesBySpec, specDataOf, specOf, targetText } from './spec-cases.js';
+
+/** Tests of one spec that failed, or have no result, at the same place in its file. */
+export interface SpecFailure {
+  readonly spec: Spec;
+  /** The test whose values and command are shown. */
+  readonly first: JudgedCase;
+  readonly cases: readonly JudgedCase[];
+}
+
+/** What every format shows of a failure, as plain text. */
+export interface FailureDetails {
+  readonly file: string;
+  readonly at: SourceLocation;
+  /** `specs/app.yaml:9:15`. */
+  readonly position: string;
+  /** `on aisbf-1 as shop, on aisbf-3 as shop`. */
+  readonly targets: string;
+  readonly frame: string;
+  /** Pairs of a label and a text: the reason, what was expected, and what was received. */
+  readonly fields: readonly (readonly [label: string, text: string])[];
+  readonly command: string | undefined;
+}
+
+const MAX_TARGETS = 4;
+const MAX_RECEIVED_VALUES = 3;
+const MAX_TEXT_LENGTH = 1_000;
+
+/**
+ * The failed tests of specs, then the inconclusive ones.
+ * @param separately true gives each test an entry of its own
+ */
+export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
+  const keyOf = ({ id, verdict: { code, data } }: JudgedCase): string => (separately ? id : `${code} ${data['line']} ${data['column']}`);
+  return (['fail', 'unknown'] as const).flatMap((status) =>
+    casesBySpec(view).flatMap(({ spec, cases }) => {
+      const withStatus = cases.filter(({ verdict }) => verdict.status === status);
+      return [...groupedBy(withStatus, keyOf).values()].flatMap((alike) => (alike[0] ? [{ spec, first: alike[0], cases: alike }] : []));
+    }),
+  );
+}
+
+function targetsOf(cases: readonly JudgedCase[]): string {
+  const shown = cases.slice(0, MAX_TARGETS).map(({ cell }) => targetText(cell));
+  return `${shown.join(', ')}${cases.length > shown.length ? ` and ${cases.length - shown.length} more` : ''}`;
+}
+
+/** Nodes that fail at the same line may have returned different values. */
+function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
+  const byValue = [...groupedBy(cases, ({ verdict }) => specDataOf(verdict).received ?? '')].filter(([value]) => value !== '');
+  return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, alike]) => {
+    const text = oneLine(value, MAX_TEXT_LENGTH);
+    return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(alike)})`];
+  });
+}
+
+export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
+  const { file = spec.file, line, column = 1, sourceLine = '', expected, received } = specDataOf(first.verdict);
+  const at = line === undefined ? spec.at : { line, column, text: sourceLine };
+  const { reason } = first.verdict;
+  const isReasonRedundant = reason === `expected ${expected}, got ${received}`;
+  return {
+    file,
+    at,
+    position: `${oneLine(file)}:${at.line}:${at.column}`,
+    targets: targetsOf(cases),
+    frame: codeFrame(spec, at),
+    fields: [
+      ...(isReasonRedundant ? [] : [['reason', oneLine(reason, MAX_TEXT_LENGTH)] as const]),
+      ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
+      ...receivedFields(cases),
+    ],
+    command: repeatCommand(first, view),
+  };
+}
+
+/** The details of one test; undefined unless it belongs to a spec, and failed or has no result. */
+export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
+  const { status } = testCase.verdict;
+  const spec = status === 'fail' || status === 'unknown' ? specOf(testCase, view) : undefined;
+  return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
+}
+
+/** A failure as lines of plain text, for formats that have no layout of their own. */
+export const failureText = ({ position, frame, fields, command }: FailureDetails): string =>
+  [
+    position,
+    frame,
+    ...fields.map(([label, text]) => `${label}: ${text}`),
+    ...(command === undefined ? [] : ['Repeat it with:', command]),
+  ].join('\n');

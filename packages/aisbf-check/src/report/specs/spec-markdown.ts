@@ -1,0 +1,50 @@
+import type { RunView } from '../../diagnose/rule.js';
+import type { Document } from '../document.js';
+import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
+import { MARKS, plural } from '../words.js';
+import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
+import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
+
+/** GitHub rejects a job summary of more than 1 MiB. */
+const MAX_ROWS = 100;
+const MAX_FAILURES = 20;
+
+function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
+  const { position, targets, frame, fields, command } = failureDetails(failure, view);
+  return [
+    `#### ${MARKS[failure.first.verdict.status]} ${markdownText(failure.spec.name)}`,
+    markdownText(`${position} ${targets}`.trim()),
+    markdownCode(frame, 'text'),
+    fields.map(([label, text]) => `- ${label}: ${markdownText(text)}`).join('\n'),
+    ...(command === undefined ? [] : [markdownCode(command, 'sh')]),
+  ];
+}
+
+/** The table of specs and their failures. It is empty for a run without specs. */
+export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document): string {
+  if (specs === undefined) return '';
+  const { rows, rest } = specRows(specs, MAX_ROWS);
+  const table = [
+    ['', 'spec', 'result', 'latency', 'file'],
+    ['---', '---', '---', '---', '---'],
+    ...rows.map(({ spec, result, latency, convergence }) => [
+      MARKS[spec.status],
+      markdownText(spec.name),
+      markdownText(result),
+      [latency, markdownText(convergence)].filter(Boolean).join('<br>'),
+      markdownText(`${spec.file}:${spec.line}`),
+    ]),
+  ];
+  const failures = specFailures(view);
+  return [
+    `### Specs: ${statusCounts(specs)}`,
+    // A failed run has no headline that would say this.
+    verdict === 'fail' ? lackingPermissionText(specs) : '',
+    table.map(markdownRow).join('\n'),
+    rest,
+    ...failures.slice(0, MAX_FAILURES).flatMap((failure) => renderFailure(failure, view)),
+    failures.length > MAX_FAILURES ? `… and ${plural(failures.length - MAX_FAILURES, 'more failure')} of specs` : '',
+  ]
+    .filter(Boolean)
+    .join('\n\n');
+}

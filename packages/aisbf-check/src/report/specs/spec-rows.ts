@@ -1,0 +1,88 @@
+import { countBy } from 'es-toolkit';
+import type { ResultStatus } from '../../model/test-result.js';
+import { plural } from '../words.js';
+import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
+
+/** One spec in a list, as plain text. Each format escapes it in its own way. */
+export interface SpecRow {
+  readonly spec: SpecSummary;
+  /** `4 passed`, `1 of 4 failed`, `skipped: needs --allow spends`. */
+  readonly result: string;
+  /** `48–61 ms`. It is empty if nothing was sent. */
+  readonly latency: string;
+  /** `met after 340 ms on aisbf-3, 120 ms on aisbf-2`. It is empty for a spec without `within`. */
+  readonly convergence: string;
+}
+
+const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
+
+export const STATUS_WORDS: Readonly<Record<ResultStatus, string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  unknown: 'inconclusive',
+  'not-evaluated': 'skipped',
+  'not-applicable': 'not applicable',
+};
+
+const MAX_NODES_IN_ROW = 8;
+
+function resultText({ status, severity, tests }: SpecSummary): string {
+  const alike = tests.filter((test) => test.status === status);
+  const share = alike.length === tests.length ? '' : `${alike.length} of ${tests.length} `;
+  if (status === 'pass') {
+    const flaky = alike.filter((test) => test.flaky).length;
+    return `${alike.length} passed${flaky === 0 ? '' : `, ${flaky} flaky`}`;
+  }
+  if (status === 'fail' || status === 'unknown')
+    return `${alike.length} of ${tests.length} ${STATUS_WORDS[status]}${status === 'fail' && severity === 'warning' ? ' (warning)' : ''}`;
+  const [first] = alike;
+  const why = first?.allow === undefined ? (first?.reason ?? '').replace(/^skipped:? /, '') : `needs --allow ${first.allow}`;
+  return `${share}${STATUS_WORDS[status]}: ${why}`;
+}
+
+export function latencyText(tests: readonly SpecTestSummary[]): string {
+  const times = tests.flatMap(({ latencyMs }) => (latencyMs === null ? [] : [Math.round(latencyMs)])).sort((a, b) => a - b);
+  const [fastest, slowest] = [times[0], times.at(-1)];
+  if (fastest === undefined) return '';
+  return fastest === slowest ? `${fastest} ms` : `${fastest}–${slowest} ms`;
+}
+
+/** The longest time that each node took in any of these tests, the slowest node first. */
+export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Number.POSITIVE_INFINITY): string {
+  const longest = new Map<string, number>();
+  for (const { convergedAfterMs = {} } of tests)
+    for (const [node, ms] of Object.entries(convergedAfterMs)) longest.set(node, Math.max(ms, longest.get(node) ?? 0));
+  if (longest.size === 0) return '';
+  const shown = [...longest].sort(([, a], [, b]) => b - a).slice(0, maxNodes);
+  const rest = longest.size === shown.length ? '' : `, no later on ${plural(longest.size - shown.length, 'other node')}`;
+  return `met after ${shown.map(([node, ms]) => `${Math.round(ms)} ms on ${node}`).join(', ')}${rest}`;
+}
+
+/** `2 failed, 10 passed`. */
+export function statusCounts(specs: readonly SpecSummary[]): string {
+  const counts: Partial<Record<ResultStatus, number>> = countBy(specs, ({ status }) => status);
+  return WORST_FIRST.flatMap((status) => (counts[status] === undefined ? [] : [`${counts[status]} ${STATUS_WORDS[status]}`])).join(', ');
+}
+
+/** The rows of at most `limit` specs, failing ones first, and a sentence that counts the others. */
+export function specRows(specs: readonly SpecSummary[], limit: number): { readonly rows: readonly SpecRow[]; readonly rest: string } {
+  const sorted = specs.toSorted((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
+  const hidden = sorted.slice(limit);
+  return {
+    rows: sorted.slice(0, limit).map((spec) => ({
+      spec,
+      result: resultText(spec),
+      latency: latencyText(spec.tests),
+      convergence: convergenceText(spec.tests, MAX_NODES_IN_ROW),
+    })),
+    rest: hidden.length === 0 ? '' : `… and ${plural(hidden.length, 'more spec')} (${statusCounts(hidden)})`,
+  };
+}
+
+/** `4 specs skipped: they need --allow spends.` It is empty if no spec lacks a permission. */
+export function lackingPermissionText(specs: readonly SpecSummary[] = []): string {
+  const needed = specs.flatMap(({ tests }) => tests.find(({ allow }) => allow !== undefined)?.allow ?? []);
+  return Object.entries(countBy(needed, (allow) => allow))
+    .map(([allow, count]) => `${plural(count, 'spec')} skipped: ${count === 1 ? 'it needs' : 'they need'} --allow ${allow}.`)
+    .join(' ');
+}

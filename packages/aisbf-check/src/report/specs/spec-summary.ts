@@ -1,0 +1,79 @@
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { CaseId } from '../../model/case-id.js';
+import type { ResultStatus } from '../../model/test-result.js';
+import { mergeStatuses } from '../check-summary.js';
+import { casesBySpec, specDataOf } from './spec-cases.js';
+
+/** The result of one spec on one target, as one identity. */
+export interface SpecTestSummary {
+  readonly id: CaseId;
+  readonly node?: string;
+  readonly entry?: 'direct' | 'balancer';
+  readonly identity?: string;
+  readonly vantage?: string;
+  readonly status: ResultStatus;
+  /** It is null if nothing was sent. */
+  readonly latencyMs: number | null;
+  readonly reason: string;
+  readonly flaky?: true;
+  /** The permissions that a skipped test needs, as the value of `--allow`. */
+  readonly allow?: string;
+  /** For a step with `within`: how long each node took to meet it. */
+  readonly convergedAfterMs?: Readonly<Record<string, number>>;
+  /** The expectation or step that failed. */
+  readonly failure?: {
+    readonly file: string;
+    readonly line: number;
+    readonly column: number;
+    readonly expected?: string;
+    readonly received?: string;
+  };
+}
+
+export interface SpecSummary {
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+  readonly tags: readonly string[];
+  readonly severity: 'error' | 'warning';
+  /** The worst status of its tests. */
+  readonly status: ResultStatus;
+  readonly tests: readonly SpecTestSummary[];
+}
+
+function testSummary({ id, cell: { node, entry, identity, vantage }, verdict }: JudgedCase): SpecTestSummary {
+  const { status, reason, flaky, data } = verdict;
+  const { file, line, column, expected, received, latencyMs, convergedAfterMs } = specDataOf(verdict);
+  const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
+  const hasFailure = status === 'fail' && file !== undefined && line !== undefined && column !== undefined;
+  return {
+    id,
+    ...(node === undefined ? {} : { node }),
+    ...(entry === undefined ? {} : { entry }),
+    ...(identity === undefined ? {} : { identity }),
+    ...(vantage === undefined ? {} : { vantage }),
+    status,
+    latencyMs: latencyMs ?? null,
+    reason,
+    ...(flaky === true ? { flaky } : {}),
+    ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),
+    ...(convergedAfterMs === undefined ? {} : { convergedAfterMs }),
+    ...(hasFailure
+      ? {
+          failure: { file, line, column, ...(expected === undefined ? {} : { expected }), ...(received === undefined ? {} : { received }) },
+        }
+      : {}),
+  };
+}
+
+/** The `specs` list of the document. */
+export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
+  casesBySpec(view).map(({ spec: { name, file, at, tags, severity }, cases }) => ({
+    name,
+    file,
+    line: at.line,
+    tags,
+    severity,
+    status: mergeStatuses(cases.map(({ verdict }) => verdict.status)) ?? 'not-applicable',
+    tests: cases.map(testSummary),
+  }));
