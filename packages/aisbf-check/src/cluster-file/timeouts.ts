@@ -13,7 +13,7 @@ export const TIMEOUT_KEYS: readonly TimeoutKey[] = ['headersTimeoutMs', 'bodyTim
 export const DEFAULT_CHAT_TIMEOUT_MS = 60_000;
 
 /** A chat is awaited this much longer than `maxLatencyMs`, so that a late response is measured instead of lost. */
-const LATENCY_MARGIN_MS = 5_000;
+export const LATENCY_MARGIN_MS = 5_000;
 
 export interface Timeout {
   readonly ms: number;
@@ -33,6 +33,9 @@ const longer = (first: Timeout, second: Timeout): Timeout => (second.ms > first.
 
 /** Returns the time-outs of every request that is not a chat. */
 export const plainTimeouts = oncePer((limits: Limits): Timeouts => forEachKey((key) => ({ ms: limits[key], key: `limits.${key}` })));
+
+/** Returns the time-outs of a step that sets its own. */
+export const specTimeouts = (ms: number): Timeouts => forEachKey(() => ({ ms, key: 'timeoutMs of the spec' }));
 
 /** A program may change a limit of a loaded cluster, so any value but the default counts as declared too. */
 const isDeclared = (limits: Limits, key: TimeoutKey): boolean =>

@@ -26,6 +26,8 @@ export interface ResponseReading {
   readonly meaning: ChatMeaning;
 }
 
+const OTHER_INFERENCE_SUCCEEDED: ChatMeaning = { code: 'completed', reachedProvider: true, detail: 'completed' };
+
 /** Reads on demand: a large run has tens of thousands of responses, and most are asked one thing. */
 class HttpReading implements ResponseReading {
   readonly #request: ProbeRequest;
@@ -62,6 +64,8 @@ class HttpReading implements ResponseReading {
 
   get meaning(): ChatMeaning {
     const response = responseView(this.#http);
+    const isOtherInference = this.#request.kind === 'http' && this.#request.chat?.isOtherInference === true;
+    if (isOtherInference && response.status >= 200 && response.status < 300) return OTHER_INFERENCE_SUCCEEDED;
     const mayEndEarly = this.#request.kind === 'http' && this.#request.chat?.mayEndEarly === true && this.#http.incomplete !== true;
     return mayEndEarly && response.contentType.startsWith('text/event-stream') ? meaningOfStream(response, true) : meaningOf(response);
   }

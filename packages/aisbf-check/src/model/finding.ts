@@ -18,6 +18,7 @@ export type FactorName =
   | 'environment'
   | 'store'
   | 'setting'
+  | 'spec'
   | 'everything';
 export type AttributionKind = 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
 

@@ -1,5 +1,7 @@
 import type { Effect } from './effect.js';
 import type { Refusal } from './refusal.js';
+import type { HttpMethod } from './spec.js';
+import type { StepOptions } from './step-options.js';
 
 /** What an observation can be grouped by. `node` is the node asked, or the node served where the balancer names it. */
 export interface Factors {
@@ -50,6 +52,8 @@ export interface ChatHarm {
   readonly stream?: true;
   /** The release drops the last chunk and `[DONE]` from the streams of a provider that this chat may reach. */
   readonly mayEndEarly?: true;
+  /** True for an inference request that is no chat, such as one for embeddings. Any 2xx response is a success then. */
+  readonly isOtherInference?: true;
   /** Sent at the same moment as all others that are to be sent at once, and beside nothing else. */
   readonly atOnce?: true;
   /** Tells it apart from others that differ in their prompts only; the same in all shards of a run, whose prompts differ. */
@@ -63,6 +67,8 @@ interface Base {
   readonly factors: Factors;
   /** Earlier versions did not send it, so a result stands without it in the record of a run that was cut off. */
   readonly isOptional?: true;
+  /** Set on the requests of specs. */
+  readonly step?: StepOptions;
 }
 
 /** A field of a form: text, or the password of a dashboard account, which never reaches the record. */
@@ -72,10 +78,12 @@ export interface HttpRequest extends Base {
   readonly kind: 'http';
   readonly to: Destination;
   readonly bearer: Bearer;
-  readonly method: 'GET' | 'POST' | 'HEAD' | 'DELETE';
+  readonly method: HttpMethod;
   readonly path: string;
   /** Sent as JSON. */
   readonly body?: unknown;
+  /** Texts and bytes that are sent one after the other, as they are. `headers` names their content type. */
+  readonly rawBody?: readonly (string | { readonly base64: string })[];
   /** The JSON is filled up with white space to so many bytes. */
   readonly bodyBytes?: number;
   /** Sent as an HTML form is. */
@@ -139,6 +147,8 @@ export interface RedisRequest extends Base {
     | { readonly name: 'watch'; readonly canariesUnder?: readonly string[] }
     /** What the watch saw, at the earliest when that long has passed since the last look. */
     | { readonly name: 'watched'; readonly afterMs: number };
+  /** Milliseconds to wait before it is sent. */
+  readonly pauseMs?: number;
 }
 
 /** A TLS handshake of its own, as requests make it, ended before anything is asked: what certificate is shown, and whether it is good. */

@@ -14,11 +14,15 @@ export interface SpecKind {
     /** The text of that line. */
     readonly sourceLine: string;
     /** The two sides of a failure, in words: `a call of get_order` and `text: "I cannot help with that."`. */
-    readonly expected: string;
+    readonly expected: string | number;
     readonly received: string;
     /** The two sides as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
     readonly expectedJson: string;
     readonly receivedJson: string;
+    /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
+    readonly failedOn: readonly string[];
+    /** The other targets of that step. */
+    readonly passedOn: readonly string[];
     /** The time that the steps took, without waiting in the queue of the runner. */
     readonly latencyMs: number;
     /** For a step with `within`: how long each node took to meet it, in milliseconds. */

@@ -9,6 +9,7 @@ import { inLanes } from './lanes.js';
 import { pause } from './pause.js';
 import { safeOutcome } from './safe-outcome.js';
 import { interrupted, sendHttp, sendNow } from './send-http.js';
+import { isSpecWrite, sendSpecWrite } from './send-spec-write.js';
 import { readStore } from './send-store.js';
 import { sendTls } from './send-tls.js';
 import type { Session } from './session.js';
@@ -50,6 +51,7 @@ export function inSendingOrder(requests: readonly Plain[]): readonly Plain[] {
 async function sendOne(session: Session, request: Plain): Promise<void> {
   if ('pauseMs' in request && request.pauseMs !== undefined) await pause(request.pauseMs, session.signal);
   if (request.kind === 'http') {
+    if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
     const spared = session.slowPlaces.spared(request);
     if (spared === undefined) await sendHttp(session, request);
     else session.observe(request, spared, session.now());
@@ -70,7 +72,12 @@ export async function runBatch(session: Session, requests: readonly ProbeRequest
   const stimuli = new Set(brackets.flatMap((bracket) => bracket.stimuli.map(({ key }) => key)));
   const plain = requests.filter(isPlain).filter((request) => !stimuli.has(request.key));
   const isFree = (request: Plain): request is HttpRequest =>
-    request.kind === 'http' && !request.inTurn && request.pauseMs === undefined && request.chat === undefined && request.health !== true;
+    request.kind === 'http' &&
+    !request.inTurn &&
+    request.pauseMs === undefined &&
+    request.chat === undefined &&
+    request.health !== true &&
+    !isSpecWrite(request);
   const free = plain.filter(isFree);
   const others = plain.filter((request) => !isFree(request));
   await Promise.all([

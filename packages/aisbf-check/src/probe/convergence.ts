@@ -1,11 +1,12 @@
 import { pauseAfter } from '../checks/core/retries.js';
 import { shows } from '../checks/core/sight.js';
 import type { ConvergenceResponse, Outcome, Watched } from '../model/observation.js';
-import type { Change, ConvergenceRequest, HttpRequest, Step, Watcher } from '../model/probe-request.js';
+import type { Change, ConvergenceRequest, Step, Watcher } from '../model/probe-request.js';
 import { forbiddenEffect, withheld } from './gate.js';
 import { knownSilence } from './look-ups.js';
 import { pause } from './pause.js';
 import { safeOutcome } from './safe-outcome.js';
+import { sendAnyway } from './send-anyway.js';
 import { interrupted, sendUnrecorded, type Tried } from './send-http.js';
 import { readWithin, runStatement } from './send-store.js';
 import type { Session } from './session.js';
@@ -137,13 +138,4 @@ async function sendAfterwards(session: Session, { afterwards }: ConvergenceReque
     if (silent === undefined) await sendAnyway(session, request);
     else session.observe(request, silent, session.now());
   }
-}
-
-/** Past budget and interruption, which must not keep anybody from cleaning up. */
-async function sendAnyway(session: Session, request: HttpRequest): Promise<Outcome> {
-  const fromMs = session.now();
-  const traceparent = session.trace.next();
-  const how = { anyway: true, userAgent: session.userAgents.of(request) };
-  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, how)).outcome);
-  return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
 }

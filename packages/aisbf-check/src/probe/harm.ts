@@ -9,7 +9,7 @@ const describe = (result: ChatResult): string =>
     ? `no response (${result.class})`
     : `${result.code}${result.late ? ' too late' : ''}, status ${result.status}`;
 
-function countsAgainstProvider(result: ChatResult): boolean {
+export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
   if (result.code === 'in-cooldown' || result.late) return true;
   return result.reachedProvider && result.code !== 'completed';
@@ -20,6 +20,12 @@ const isBalancersOwn = ({ to }: HttpRequest, result: ChatResult): boolean =>
   to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
 
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
+
+/** A call that failed at a provider. If the members of a route are unknown, `provider` is the name of that route. */
+export interface FailedCall {
+  readonly node: string;
+  readonly provider: string;
+}
 
 interface Standing {
   readonly good: boolean;
@@ -46,6 +52,13 @@ export class HarmLedger {
 
   /** @param harmAllowed true: everything may be sent */
   constructor(readonly harmAllowed: boolean) {}
+
+  /** Takes over a failure from an earlier run, so that this run does not add a second one. */
+  failedEarlier({ node, provider }: FailedCall): void {
+    const why = 'a call failed there in an earlier attempt';
+    this.#put(provider, node, { good: false, why });
+    this.#groups.stop(provider, why);
+  }
 
   /** A node that answered anything counts for chats through the balancer: they may reach it. */
   answered(place: string): void {

@@ -35,7 +35,7 @@ export class ListingReducer {
    */
   forRecord(observation: Observation): Observation | undefined {
     const { question } = observation;
-    if (question.kind !== 'http' || question.method !== 'GET') return observation;
+    if (question.kind !== 'http' || question.method !== 'GET' || question.step !== undefined) return observation;
     const path = withoutQuery(question.path);
     if (configListingAt(path) === undefined || this.#isDeclared(question.path) || this.#isReadByOwnCheck(path)) return observation;
     if (!this.#hasOwnChecks) return reduced(observation, path);

@@ -19,7 +19,11 @@ export function reachedBy(request: HttpRequest, cluster: Cluster): readonly stri
 
 /** A small request for which a node needs no store and no provider. */
 export const needsOnlyNode = (request: HttpRequest, cluster: Cluster): boolean =>
-  request.method === 'GET' && request.jar === undefined && request.needsCache !== true && !needsLookUp(request, cluster);
+  request.method === 'GET' &&
+  request.step === undefined &&
+  request.jar === undefined &&
+  request.needsCache !== true &&
+  !needsLookUp(request, cluster);
 
 /** An error after so long is no response of a node: it gave up waiting for its database. */
 const GAVE_UP_MS = 2_000;

@@ -19,6 +19,7 @@ import { Channel } from './channel.js';
 import type { PlannedCase } from './collect.js';
 import { contractRequests, type Decided, decidedEvent, declaredContract, judgesTokens, seenContract } from './decide.js';
 import { wordsOf } from './error-codes.js';
+import type { FailedCall } from './harm.js';
 import type { Interim, InterimReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import { type ChooseRepeats, repeatCases } from './repeat.js';
@@ -51,6 +52,8 @@ export interface RunOptions {
   readonly onWaiting?: OnWaiting | undefined;
   /** Told when test data is written, removed, or left behind. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
+  /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
+  readonly failedProviders?: readonly FailedCall[] | undefined;
   /** Asked when all is judged; left out: nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
   /** Start of the run, as its record has it; left out: now. */
@@ -106,6 +109,7 @@ async function drive(
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
   const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
   session.onTestData = options.onTestData;
+  for (const call of options.failedProviders ?? []) session.harm.failedEarlier(call);
   emit(runStarted);
   let stopped: string | undefined;
   let observer: ObserverHealth;

@@ -6,7 +6,7 @@ import { Batches } from './batches.js';
 import { collector, lowestPhase, type PlannedCase } from './collect.js';
 import { Opening } from './opening.js';
 import type { Session } from './session.js';
-import { chatsFirst, startable } from './startable.js';
+import { chatsFirst, startable, withOneExclusiveTest } from './startable.js';
 
 /** No check needs nearly as many; one that always asks something new must not run for ever. */
 const MAX_ROUNDS = 250;
@@ -16,10 +16,12 @@ const SHARE_OF_TIME = 10;
 function nextOf(session: Session, open: readonly ProbeRequest[], batches: Batches, opening: Opening): readonly ProbeRequest[] {
   // Interrupted, none is sent: all are recorded as withheld at once.
   if (session.signal.aborted) return open;
+  const followUps = open.filter(({ step }) => step?.isFollowUp === true);
+  if (followUps.length > 0) return followUps;
   const underWay = batches.underWay();
   const awaited = batches.awaited(underWay);
   const admitted = chatsFirst(opening.admit(open, awaited), awaited);
-  return underWay.length === 0 ? lowestPhase(admitted) : startable(admitted, awaited, session.undecidedPlaces());
+  return withOneExclusiveTest(underWay.length === 0 ? lowestPhase(admitted) : startable(admitted, awaited, session.undecidedPlaces()));
 }
 
 /** Looks at a run in its quiet moments; `isIdle`: no probe is under way at all. */
@@ -29,7 +31,9 @@ export interface Onlooker {
   look(isIdle: boolean): string | undefined;
 }
 
-const isQuiet = ({ round, signal, inFlight }: Session): boolean => round > 0 && !signal.aborted && inFlight.isQuiet;
+/** A run must not end early between the write of a spec and its cleanup. */
+const isQuiet = ({ round, signal, inFlight, specWrites }: Session): boolean =>
+  round > 0 && !signal.aborted && inFlight.isQuiet && !specWrites.needsCleanup;
 
 /**
  * Sends what the test cases want to know until nobody wants to know anything more. Each goes on as soon as it has a response, and what it wants
@@ -49,6 +53,7 @@ export async function sendAll(
   const opening = new Opening();
   const isDue = (): boolean => onlooker !== undefined && isQuiet(session) && onlooker.isDue(batches.isIdle);
   let isHeld = false;
+  let maxRounds = MAX_ROUNDS;
   for (;;) {
     const fromMs = performance.now();
     const open = batches.without(collect(!batches.isEmpty && !isHeld));
@@ -70,7 +75,9 @@ export async function sendAll(
     isHeld = next.length < open.length;
     if (next.length > 0) {
       if (batches.isNewRound) {
-        if (session.round === MAX_ROUNDS) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
+        // A spec has a fixed number of steps and polls, so its rounds need no limit.
+        if (next.some(({ step }) => step !== undefined)) maxRounds++;
+        if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;
       }
       session.waits.begin(next);

@@ -172,12 +172,14 @@ function learn(session: Session, request: HttpRequest, outcome: Outcome, sentAt:
   const place = destinationName(request.to);
   // A chat may wait for its provider: its silence says nothing of look-ups.
   const names = request.chat === undefined || outcome.kind === 'answered' ? reachedBy(request, session.cluster) : [place];
-  for (const name of names) {
+  // A spec may set a short time-out or call a slow endpoint, which must not shorten the wait for other requests.
+  const isLostStep = request.step !== undefined && outcome.kind === 'unanswered';
+  for (const name of isLostStep && request.step?.timeoutMs !== undefined ? [] : names) {
     // Behind a balancer, other nodes may still respond.
     const isOwn = request.to.kind === 'node' && (name !== place || needsOnlyNode(request, session.cluster));
     session.reach.record(name, name === place ? outcome : lookUpOutcome(outcome), isOwn);
   }
-  session.patience.record(request, outcome);
+  if (!isLostStep) session.patience.record(request, outcome);
   session.slowPlaces.record(request, outcome);
   if (outcome.kind === 'answered') session.harm.answered(place);
   if (outcome.kind === 'unanswered') session.harm.unanswered(request, placesOf(request, session.cluster), outcome.class);

@@ -2,6 +2,7 @@ import type { ErrorClass, Outcome } from '../model/observation.js';
 import type { ReadRequest, RedisRequest, SqlRequest } from '../model/probe-request.js';
 import { forbiddenEffect, withheld } from './gate.js';
 import type { Session } from './session.js';
+import { withSecretsInStatement } from './step-secrets.js';
 
 /** It is not there, whoever asks. */
 const GONE: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
@@ -9,7 +10,7 @@ const GONE: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'sto
 /** One statement of a bracket, also by the account that can write: it puts rows, looks at them and takes them away. */
 export async function runStatement(session: Session, request: SqlRequest): Promise<Outcome> {
   const forbidden = forbiddenEffect(request, session.cluster.allow);
-  return forbidden ?? noted(session, request, await session.mysql.send(request));
+  return forbidden ?? noted(session, request, await session.mysql.send(withSecretsInStatement(request, session.redactor)));
 }
 
 /** A store that responds later was slow, or this machine was. */

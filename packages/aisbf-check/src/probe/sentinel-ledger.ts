@@ -35,6 +35,10 @@ export class SentinelLedger {
     if (group.stopped === undefined) this.#groups.set(name, after(group, key, result));
   }
 
+  stop(name: string, why: string): void {
+    this.#groups.set(name, { ...NEW, stopped: why });
+  }
+
   /** Why no chat of that group may be sent any more, or undefined. */
   forbids(name: string): string | undefined {
     const stopped = this.#groups.get(name)?.stopped;

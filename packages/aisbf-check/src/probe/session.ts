@@ -30,6 +30,8 @@ import { ReachLedger } from './reach.js';
 import { LiveResponses } from './responses.js';
 import { SlowChats } from './slow-chats.js';
 import { SlowPlaces } from './slow-places.js';
+import { SpecWrites } from './spec-writes.js';
+import { hideSecretCaptures } from './step-secrets.js';
 import { MysqlProbe } from './stores/mysql-probe.js';
 import { RedisProbe } from './stores/redis-probe.js';
 import { secretsOf, Tokens } from './tokens.js';
@@ -99,6 +101,7 @@ export class Session {
   /** Keys of requests that an interruption does not abort once they are sent. */
   readonly uninterruptible = new Set<string>();
   onTestData: ((event: TestDataEvent) => void) | undefined;
+  readonly specWrites = new SpecWrites((event) => this.trackTestData(event));
   readonly #leftovers = new Leftovers();
   readonly #unfinished = new Set<Promise<unknown>>();
   readonly #early = new AbortController();
@@ -164,7 +167,7 @@ export class Session {
 
   /** Records what came of a request, redacted, and hands it to whoever reads the run. */
   observe(request: ProbeRequest, raw: Outcome, fromMs: number, sent: SentProbe = { attempt: 1 }): Observation {
-    const outcome = redactOutcome(raw, this.redactor);
+    const outcome = redactOutcome(hideSecretCaptures(request, raw, this.redactor), this.redactor);
     const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
     const at = new Date(Date.now() - (this.now() - fromMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
@@ -231,6 +234,7 @@ export class Session {
       this.endEarly('the run failed');
       await Promise.allSettled(this.#unfinished);
     }
+    this.specWrites.reportLeftovers();
     for (const observation of this.listings.takeDeferred()) this.emit({ type: 'observed', observation });
     this.mysql.close();
     await Promise.all([this.http.close(), this.redis.close()]);

@@ -18,7 +18,8 @@ interface Responded {
 export class SlowPlaces {
   readonly #places = new Map<string, Responded>();
 
-  record({ to, chat, fresh }: HttpRequest, outcome: Outcome): void {
+  record({ to, chat, fresh, step }: HttpRequest, outcome: Outcome): void {
+    if (step !== undefined) return;
     // Where only new connections are slow, the others tell.
     if (to.kind === 'neighbour' || chat !== undefined || fresh === true || outcome.kind !== 'answered' || outcome.answer.kind !== 'http')
       return;

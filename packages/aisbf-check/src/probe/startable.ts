@@ -5,7 +5,7 @@ import { phaseOf } from './phase.js';
 
 /** Phases that change what other requests look at, are sent at once, or use a limit up: nothing else is under way meanwhile. */
 const CHANGES = 1;
-const ALONE: ReadonlySet<number> = new Set([CHANGES, 5, 6]);
+const ALONE: ReadonlySet<number> = new Set([CHANGES, 5, 6, 7]);
 const FIRST_OF_CHATS = 2;
 /** From here on chats are only sent where those of earlier phases completed. */
 const FIRST_THAT_BUILDS_ON_OTHERS = 3;
@@ -18,6 +18,13 @@ const isChatNow = (request: ProbeRequest): boolean => phaseOf(request) >= FIRST_
 /** Paced probes observe the cluster for seconds, and no chat begins beside them. So they wait for the chats that are wanted or under way. */
 export const chatsFirst = (open: readonly ProbeRequest[], awaited: readonly ProbeRequest[]): readonly ProbeRequest[] =>
   open.some(isChatNow) || awaited.some(isChatNow) ? open.filter((request) => !isPaced(request)) : open;
+
+/** Of the requests that may begin, keeps those that can be under way together: a test that changes the cluster runs alone. */
+export function withOneExclusiveTest(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
+  const others = requests.filter(({ step }) => step?.exclusiveTest === undefined);
+  if (others.length > 0) return others;
+  return requests.filter(({ step }) => step?.exclusiveTest === requests[0]?.step?.exclusiveTest);
+}
 
 /** Places that a request goes to. */
 function placesOf(request: ProbeRequest): readonly string[] {

@@ -25,7 +25,7 @@ const WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
 ]);
 
 /** After these errors a new connection may well succeed, and trying costs no time-out. */
-const CONNECTION_LOST: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['reset', 'store-refused']);
+export const CONNECTION_LOST: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['reset', 'store-refused']);
 
 export const mayHaveArrived = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !WITHOUT_EFFECT.has(outcome.class));
@@ -33,7 +33,7 @@ export const mayHaveArrived = (outcome: Outcome): boolean =>
 export const succeeded = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && (outcome.answer.kind !== 'http' || (outcome.answer.status >= 200 && outcome.answer.status < 300));
 
-function mayHaveWritten(outcome: Outcome): boolean {
+export function mayHaveWritten(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return mayHaveArrived(outcome);
   const { answer } = outcome;
   // A node can fail after it has stored the row, and so can a proxy in front of it.
@@ -43,7 +43,7 @@ function mayHaveWritten(outcome: Outcome): boolean {
 
 const isDelete = (step: Step): boolean => (step.kind === 'sql' ? step.sql.startsWith('DELETE') : step.method === 'DELETE');
 
-function describeFailure(outcome: Outcome): string {
+export function describeFailure(outcome: Outcome): string {
   if (outcome.kind === 'unanswered') return outcome.message;
   if (outcome.kind === 'withheld') return outcome.detail;
   return outcome.answer.kind === 'http' ? `the node returned status ${outcome.answer.status}` : 'the response was unexpected';

@@ -6,7 +6,7 @@ import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 const ANYWHERE_FROM = 8;
 
 /** Headers that carry credentials; they are dropped, not redacted. */
-const DROPPED_HEADERS = new Set([
+export const DROPPED_HEADERS: ReadonlySet<string> = new Set([
   'authorization',
   'proxy-authorization',
   'cookie',
@@ -37,9 +37,20 @@ export class Redactor {
 
   /** From now on the value, and its usual encodings, come out as the secret's name. A store URL's password counts as a secret too. */
   add(secret: Secret): void {
-    for (const form of formsOf(secret.reveal())) {
+    this.#replace(secret.reveal(), String(secret));
+  }
+
+  /** Replaces the value with a marker from now on, and returns that marker. {@link Redactor.restore} reverses it. */
+  hide(value: string): string {
+    const marker = this.#foreign.hide(value);
+    this.#replace(value, marker);
+    return marker;
+  }
+
+  #replace(value: string, replacement: string): void {
+    for (const form of formsOf(value)) {
       const names = form.length < ANYWHERE_FROM ? this.#shortNames : this.#names;
-      if (!names.has(form)) names.set(form, String(secret));
+      if (!names.has(form)) names.set(form, replacement);
     }
     this.#anywhere = alternation(this.#names, (forms) => `(?:${forms})`);
     // A short password is only known as one where it is used as one.

@@ -1,4 +1,6 @@
+import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import type { Observation } from '../../model/observation.js';
+import { oncePer } from '../../model/once.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { asAskedToday } from './as-asked-today.js';
@@ -71,9 +73,18 @@ export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly
   return requests.flatMap(({ key }) => found.get(key) ?? []);
 }
 
+/** Returns the responses without those of specs that say nothing about the cluster. They can still be found by their keys. */
+export const generalEvidenceIn = oncePer(
+  (responses: Responses): Responses => ({
+    get: (key) => responses.get(key),
+    all: () => [...responses.all()].filter(isGeneralEvidence),
+    lacks: (key) => responses.lacks?.(key) === true,
+  }),
+);
+
 /** Waits until no other work waits for a probe, and gives all that came of the run by then: for what is judged over everybody's probes. */
 export function* afterAll(): Judging<Responses> {
-  return yield [];
+  return generalEvidenceIn(yield []);
 }
 
 /** Whether work that waits for these can go on. */

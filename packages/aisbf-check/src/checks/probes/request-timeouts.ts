@@ -1,5 +1,5 @@
 import { isPlainObject, memoize } from 'es-toolkit';
-import { chatTimeouts, plainTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
+import { chatTimeouts, plainTimeouts, specTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -17,7 +17,9 @@ const timeoutsByModel = oncePer((ctx: CheckContext) => {
 });
 
 /** Returns the time-outs of a request. The runner applies them, and findings name them. */
-export function timeoutsOf(ctx: CheckContext, { chat, body }: HttpRequest): Timeouts {
+export function timeoutsOf(ctx: CheckContext, { chat, body, step }: HttpRequest): Timeouts {
+  if (step?.timeoutMs !== undefined) return specTimeouts(step.timeoutMs);
+  if (step !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
   if (chat === undefined) return plainTimeouts(ctx.cluster.limits);
   return timeoutsByModel(ctx)(isPlainObject(body) ? String(body['model']) : '');
 }

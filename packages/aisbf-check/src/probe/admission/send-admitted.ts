@@ -23,7 +23,8 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   const { context, slowChats } = session;
   const sentMs = session.now();
   const timeouts = context === undefined ? plainTimeouts(session.cluster.limits) : timeoutsOf(context, request);
-  const headersTimeoutMs = session.patience.headersTimeoutMs(request);
+  const hasOwnTimeout = request.step?.timeoutMs !== undefined;
+  const headersTimeoutMs = hasOwnTimeout ? undefined : session.patience.headersTimeoutMs(request);
   // A target that has timed out before gets a shorter wait, which an extension would undo.
   const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
   const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);

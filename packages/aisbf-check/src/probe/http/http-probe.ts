@@ -6,6 +6,7 @@ import { LISTED_FIELDS } from '../../contracts/listed-fields.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpResponse, Outcome } from '../../model/observation.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
+import { withSecretsInRequest } from '../step-secrets.js';
 import type { Tokens } from '../tokens.js';
 import { classifyHttpError } from './classify-http.js';
 import { CookieJars } from './cookie-jars.js';
@@ -115,12 +116,14 @@ export class HttpProbe {
    *
    * @throws {NeedMissing}
    */
-  async send(request: HttpRequest, traceparent: string, how: HowToSend = {}): Promise<Tried> {
+  async send(recorded: HttpRequest, traceparent: string, how: HowToSend = {}): Promise<Tried> {
+    const request = withSecretsInRequest(recorded, this.tokens.redactor);
     const { anyway = false, timeouts = plainTimeouts(this.cluster.limits), headersTimeoutMs, extension, userAgent } = how;
     const headersWithinMs = Math.min(headersTimeoutMs ?? Number.POSITIVE_INFINITY, timeouts.headersTimeoutMs.ms);
     const place = this.#place(request.to);
     const headers = this.#headers(request, place, traceparent);
-    if (userAgent !== undefined) Object.assign(headers, { 'user-agent': userAgent, 'x-aisbf-check': this.userAgent });
+    if (userAgent !== undefined && request.headers?.['user-agent'] === undefined)
+      Object.assign(headers, { 'user-agent': userAgent, 'x-aisbf-check': this.userAgent });
     const transfer = new Transfer(
       this.cluster.limits.maxBodyBytes,
       (head) => this.#learn(request, place, head),
@@ -200,11 +203,13 @@ export class HttpProbe {
   }
 
   /** What is read of each item, where a listing is asked for and nobody but our own checks reads it. */
-  #fieldsOf({ method, path }: HttpRequest): ReadonlySet<string> | undefined {
-    return method !== 'GET' || this.readWhole(path) ? undefined : LISTED_FIELDS;
+  #fieldsOf({ method, path, step }: HttpRequest): ReadonlySet<string> | undefined {
+    return method !== 'GET' || step !== undefined || this.readWhole(path) ? undefined : LISTED_FIELDS;
   }
 
-  #body({ body, form, bodyBytes = 0 }: HttpRequest): string | null {
+  #body({ body, form, rawBody, bodyBytes = 0 }: HttpRequest): string | Buffer | null {
+    if (rawBody !== undefined)
+      return Buffer.concat(rawBody.map((part) => (typeof part === 'string' ? Buffer.from(part) : Buffer.from(part.base64, 'base64'))));
     if (form !== undefined) return this.tokens.form(form);
     return body === undefined ? null : JSON.stringify(body).padEnd(bodyBytes);
   }

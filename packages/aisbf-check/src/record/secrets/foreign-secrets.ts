@@ -29,8 +29,10 @@ const stringsIn = (value: unknown): readonly string[] => {
 };
 
 /** What the cluster file expects in responses. It is in the record anyway, and an expectation could not be met if it were redacted. */
-function expectedValues({ consistency, routes }: Cluster): ReadonlySet<string> {
-  const texts = stringsIn([consistency.map(({ value }) => value), routes.map(({ expect }) => [expect.prompt, expect.content])]);
+function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlySet<string> {
+  const matchers = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect.map((entry) => 'matcher' in entry && entry.matcher)));
+  const ofRoutes = routes.map(({ expect }) => [expect.prompt, expect.content]);
+  const texts = stringsIn([consistency.map(({ value }) => value), ofRoutes, matchers]);
   return new Set(texts.flatMap((text) => [text, ...findSecrets(text).map(({ start, end }) => text.slice(start, end))]));
 }
 
@@ -71,9 +73,20 @@ export class ForeignSecrets {
     return replaceRedacted(text, (marker) => this.#secretsByMarker.get(marker) ?? marker);
   }
 
+  /** Returns the marker of a value that is known to be a secret. It can always be restored. */
+  hide(secret: string): string {
+    const marker = this.#markerOf(secret);
+    this.#secretsByMarker.set(marker, secret);
+    return marker;
+  }
+
+  #markerOf(secret: string): string {
+    return redactedAs(createHmac('sha256', this.#key).update(secret).digest('hex').slice(0, DIGEST_LENGTH));
+  }
+
   #markerFor(secret: string): string | undefined {
     if (this.#expected.has(secret)) return undefined;
-    const marker = redactedAs(createHmac('sha256', this.#key).update(secret).digest('hex').slice(0, DIGEST_LENGTH));
+    const marker = this.#markerOf(secret);
     if (this.#secretsByMarker.size < MAX_REMEMBERED && secret.length <= MAX_REMEMBERED_LENGTH) this.#secretsByMarker.set(marker, secret);
     return marker;
   }

@@ -1,0 +1,23 @@
+import type { Capture } from './spec.js';
+import type { TestData } from './test-data.js';
+
+/** What the runner must know about a request that a spec sends. Requests of built-in checks have none of this. */
+export interface StepOptions {
+  /** True if an earlier step or poll came before. It is sent at once, because `within` is timed from that step. */
+  readonly isFollowUp?: true;
+  /** Names a test that changes the cluster. Only one such test runs at a time, so that they cannot undo each other's changes. */
+  readonly exclusiveTest?: string;
+  /** True if the request may fail at a provider on purpose. It waits for all other chats, which that failure would block. */
+  readonly mayFailProvider?: true;
+  readonly timeoutMs?: number;
+  /** The runner reads these values from the response and hides them before it records anything. */
+  readonly secretCaptures?: readonly Pick<Capture, 'name' | 'from'>[];
+  /** What the cleanup steps must remove once this request was sent. */
+  readonly writes?: readonly TestData[];
+  /** Set on a cleanup step. It is sent even after an interruption, and whatever the budget says. */
+  readonly cleanup?: {
+    readonly removes?: TestData;
+    /** The statuses, beside 2xx and 404, which show that the data is gone. */
+    readonly acceptedStatuses: readonly (number | string)[];
+  };
+}
