@@ -27,6 +27,7 @@ import { sameVersion } from './same-version/check.js';
 import { separateProcesses } from './separate-processes/check.js';
 import { sharedCache } from './shared-cache/check.js';
 import { sharedDatabase } from './shared-database/check.js';
+import { specs } from './specs/check.js';
 import { spreadLimit } from './spread-limit/check.js';
 import { streaming } from './streaming/check.js';
 import { tls } from './tls/check.js';
@@ -64,6 +65,7 @@ const builtIn = [
   cost,
   streaming,
   spreadLimit,
+  specs,
 ] as const;
 
 /** Every check of this package. */

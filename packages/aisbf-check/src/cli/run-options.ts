@@ -31,6 +31,8 @@ export interface RunCommandOptions extends ReportOptions {
   readonly node?: readonly string[];
   readonly route?: readonly string[];
   readonly identity?: readonly string[];
+  readonly spec?: readonly string[];
+  readonly tag?: readonly string[];
   readonly record?: string;
   readonly vantage?: string;
   readonly shard?: ShardOf;
@@ -46,6 +48,9 @@ export const list = (value: string, before: readonly string[] = []): readonly st
   ...before,
   ...value.split(',').filter((word) => word !== ''),
 ];
+
+/** The name of a spec may contain commas, so each use of the option gives one value. */
+const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 export function allowances(value: string, before: readonly Allowance[] = []): readonly Allowance[] {
   const words = list(value).map((word) => {
@@ -70,7 +75,10 @@ function vantageName(value: string): string {
 }
 
 /** What a run asks, and of whom. */
-export type SelectionOptions = Pick<RunCommandOptions, 'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity'>;
+export type SelectionOptions = Pick<
+  RunCommandOptions,
+  'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity' | 'spec' | 'tag'
+>;
 
 /** Adds the options that say what a run asks, and of whom. */
 export const withSelectionOptions = (command: Command): Command =>
@@ -82,7 +90,9 @@ export const withSelectionOptions = (command: Command): Command =>
     .option('--skip <ids>', 'all checks but these', list)
     .option('--node <ids>', 'only test cases of these nodes', list)
     .option('--route <ids>', 'only test cases of these routes', list)
-    .option('--identity <ids>', 'only test cases of these identities', list);
+    .option('--identity <ids>', 'only test cases of these identities', list)
+    .option('--spec <name>', 'only this spec, or the specs of this file (repeatable)', repeatable)
+    .option('--tag <tags>', 'only specs with one of these tags', list);
 
 /** Adds the options of a run. */
 export function withRunOptions(command: Command): Command {

@@ -1,3 +1,5 @@
+import { resolve } from 'node:path';
+import { uniq } from 'es-toolkit';
 import type { Check } from '../checks/core/check.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
@@ -7,11 +9,12 @@ import { declaredContract } from '../probe/decide.js';
 import { leavesCases } from '../probe/plan.js';
 import type { Narrowed } from '../record/scope-of-run.js';
 import { type RunChecksOptions, selectionOf } from '../run/run-checks.js';
+import { selectedSpecs } from '../specs/select-specs.js';
 import { UsageError } from './exit-codes.js';
 import type { SelectionOptions } from './run-options.js';
 
 /** What a run is narrowed to, as `runChecks` takes it. */
-export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities'> {
+export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities' | 'specs'> {
   readonly checks: readonly Check[];
 }
 
@@ -24,6 +27,21 @@ function demandKnown(kind: string, wanted: readonly string[] | undefined, known:
     const choice = known.length === 0 ? 'Please omit it' : `Please choose one of: ${known.join(', ')}`;
     throw new UsageError(`Failed to select the ${kind} ${word}: there is none${didYouMean(word, known)}. ${choice}.`);
   }
+}
+
+/** Returns the names of the specs that `--spec` and `--tag` select. */
+function specNames({ specs = [] }: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
+  const names = wanted?.flatMap((word) => {
+    const inFile = specs.filter(({ file }) => resolve(file) === resolve(word)).map(({ name }) => name);
+    return inFile.length > 0 ? inFile : [word];
+  });
+  demandKnown(
+    'spec',
+    names,
+    specs.map(({ name }) => name),
+  );
+  demandKnown('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
+  return selectedSpecs(specs, { specs: names, tags });
 }
 
 /** The contracts that the run may come to judge by: one where the file says it, else either. */
@@ -41,7 +59,7 @@ function leavesSomething(cluster: Cluster, selected: Selected): boolean {
 }
 
 const wordsOf = (options: SelectionOptions): string =>
-  (['check', 'skip', 'node', 'route', 'identity'] as const)
+  (['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag'] as const)
     .flatMap((name) => (options[name] === undefined ? [] : [`--${name} ${options[name].join(',')}`]))
     .join(' ');
 
@@ -62,6 +80,7 @@ export function select(all: readonly Check[], cluster: Cluster, options: Selecti
     nodes: options.node,
     routes: options.route,
     identities: options.identity,
+    specs: specNames(cluster, options),
   };
   const words = wordsOf(options);
   if (words !== '' && !leavesSomething(cluster, selected)) {

@@ -1,5 +1,6 @@
 import type { Check } from '../checks/core/check.js';
 import { checksFor } from '../checks/own/load-own-checks.js';
+import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { findClusterFile } from '../cluster-file/find-cluster-file.js';
@@ -12,15 +13,18 @@ import type { Baseline } from '../diagnose/baseline.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
+import type { FailedCall } from '../probe/harm.js';
 import type { Selection } from '../probe/plan.js';
 import type { ShardOf } from '../probe/shard.js';
 import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
 import { KeptRecord } from '../record/kept-record.js';
 import type { Assessment } from '../report/assessment.js';
+import { selectedSpecs } from '../specs/select-specs.js';
 import { greenResults } from './green-results.js';
 
 export interface RunChecksOptions {
@@ -61,6 +65,12 @@ export interface RunChecksOptions {
   readonly routes?: readonly string[] | undefined;
   /** Narrows the run to test cases of these identities. */
   readonly identities?: readonly string[] | undefined;
+  /** Narrows the run to the specs with these names. */
+  readonly specs?: readonly string[] | undefined;
+  /** Narrows the run to the specs with one of these tags. Together with `specs`, a spec must match both. */
+  readonly tags?: readonly string[] | undefined;
+  /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
+  readonly failedProviders?: readonly FailedCall[] | undefined;
   /** Path of the run record to write; left out: none is written. */
   readonly record?: string | undefined;
   readonly failOn?: 'error' | 'warning' | undefined;
@@ -118,6 +128,12 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
     known?.map(({ id }) => id),
     (problem) => onWarning?.(placed(problem, file)),
   );
+  if (loaded.specs !== undefined && known?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true)
+    throw new OwnCheckError(
+      file,
+      `the id ${SPECS_CHECK} of your own check is needed for the specs that this file names`,
+      'give the check another id',
+    );
   const named = cluster === undefined ? loaded : { ...loaded, file: cluster };
   return { cluster: sent(named), checks: checks ?? known ?? allChecks };
 }
@@ -129,10 +145,13 @@ export const allowing = (cluster: Cluster, allow: readonly Allowance[] = []): Cl
 });
 
 /** What the run was narrowed to, for the record: it says what is required of the result. */
-export function selectionOf({ checks, skipped = [], nodes, routes, identities }: RunChecksOptions): Selection | undefined {
+export function selectionOf(options: RunChecksOptions): Selection | undefined {
+  const { cluster, checks, skipped = [], nodes, routes, identities } = options;
+  const part = selectedSpecs(typeof cluster === 'object' ? cluster.specs : undefined, options);
   const hasAll = checks === undefined || (skipped.length === 0 && allChecks.every((one) => checks.includes(one)));
-  const check = hasAll ? undefined : checks.map(({ id }) => id);
-  const wanted = Object.entries({ check, node: nodes, route: routes, identity: identities });
+  const selectedChecks = hasAll ? undefined : checks.map(({ id }) => id);
+  const check = part === undefined ? selectedChecks : [SPECS_CHECK];
+  const wanted = Object.entries({ check, node: nodes, route: routes, identity: identities, part });
   const fields = wanted.flatMap(([name, ids]) => (ids === undefined ? [] : [[name, ids] as const]));
   return fields.length === 0 ? undefined : Object.fromEntries(fields);
 }
@@ -183,7 +202,7 @@ async function recordRun(
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
   using kept = new KeptRecord(options);
-  const selection = selectionOf(options);
+  const selection = selectionOf({ ...options, cluster });
   const looksEarly = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const early = looksEarly ? new EarlyFindings(checks, options) : undefined;
   const runOptions = {
@@ -196,6 +215,7 @@ async function recordRun(
     onJudged: options.onJudged,
     onWaiting: options.onWaiting,
     onTestData: options.onTestData,
+    failedProviders: options.failedProviders,
     interim: early,
     ...(repeats(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),

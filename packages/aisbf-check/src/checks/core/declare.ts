@@ -86,6 +86,7 @@ export const DECLARATIONS = {
     'rateLimit',
     `rateLimit: { requests: 60, counted: node, identity: { id: limited, kind: user, username: limited, token: "$` + `{LIMITED_TOKEN}" } }`,
   ),
+  specs: declaration('specs', 'spec', 'specs: [specs/]'),
   consistency: declaration('consistency', 'consistency item', 'consistency: [{ id: rotations, request: GET /api/rotations, as: ops }]'),
 } as const satisfies Readonly<Record<string, Declaration>>;
 

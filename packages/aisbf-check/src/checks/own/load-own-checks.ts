@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { todaysCheck } from '../../compat/todays-check.js';
+import { SPECS_CHECK } from '../../model/spec.js';
 import type { Check } from '../core/check.js';
 import { allChecks } from '../registry.js';
 import { isCheck, lacksOf, looksLikeCheck } from './check-shape.js';
@@ -64,14 +65,18 @@ async function checksIn(file: string): Promise<readonly Check[]> {
 }
 
 /** All checks for a cluster: ours, then those beside its file. @throws {OwnCheckError} */
-export const checksFor = async (clusterFile: string): Promise<readonly Check[]> => [...allChecks, ...(await loadOwnChecks(clusterFile))];
+export async function checksFor(clusterFile: string): Promise<readonly Check[]> {
+  const own = await loadOwnChecks(clusterFile);
+  return [...allChecks.filter(({ id }) => !own.some((check) => check.id === id)), ...own];
+}
 
 /**
  * The checks in the folder `checks` beside a cluster file, TypeScript or JavaScript, in the order of the files' names.
  * @throws {OwnCheckError} where a file cannot be loaded, exports nothing, or has one whose id is taken
  */
 export async function loadOwnChecks(clusterFile: string): Promise<readonly Check[]> {
-  const takenBy = new Map(allChecks.map(({ id }) => [id, 'aisbf-check itself']));
+  // Users could name a check `specs` before this tool had one of that name, and such a check must keep working.
+  const takenBy = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
   const own: Check[] = [];
   for (const file of await filesIn(join(dirname(clusterFile), FOLDER))) {
     for (const check of await checksIn(file)) {

@@ -5,7 +5,7 @@ import type { CheckContext, Cost } from '../core/check.js';
 import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
 
 /** A rotation's members are asked directly first; this many are thought to be the most that one route may reach. */
-const MAX_MEMBERS = 16;
+export const MAX_MEMBERS = 16;
 
 /** Each route by each of its identities through each node, and through the balancer. */
 export function chatCases(ctx: CheckContext, check: string, routes: readonly Route[]): readonly TestCase[] {

@@ -137,7 +137,13 @@ function asExpected(
 }
 
 /** A node gives these responses on purpose. They show no failure of a component when a route expects another rejection. */
-const REJECTIONS: readonly ChatMeaning['code'][] = ['refused', 'route-unknown', 'provider-unknown', 'model-malformed', 'tier-blocked'];
+export const REJECTIONS: readonly ChatMeaning['code'][] = [
+  'refused',
+  'route-unknown',
+  'provider-unknown',
+  'model-malformed',
+  'tier-blocked',
+];
 
 const ANY_COMPLETION: Expectation = { status: 200 };
 

@@ -15,6 +15,8 @@ export interface Members {
   readonly providers: readonly string[];
   /** The providers that may write the response, without those that only select. Left out: all providers. */
   readonly responders?: readonly string[];
+  /** The provider of an autoselect's selection model, if the node lists it. */
+  readonly selector?: string;
 }
 
 const reached = (members: readonly Member[]): Members => ({ members, providers: [...new Set(members.map(({ provider }) => provider))] });
@@ -36,7 +38,11 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   if (chosen === undefined) return reached([]);
   const selectors = chosen.selector !== undefined ? [chosen.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
   const choices = chosen.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
-  return { ...reached([...choices, ...selectors]), responders: reached(choices).providers };
+  return {
+    ...reached([...choices, ...selectors]),
+    responders: reached(choices).providers,
+    ...(chosen.selector && { selector: chosen.selector.provider }),
+  };
 }
 
 /**

@@ -46,7 +46,7 @@ export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat
   return types.some((type) => mayEndStreamsEarly(ctx.contract, type)) ? { ...chat, mayEndEarly: true } : chat;
 }
 
-function skipped(ctx: CheckContext, route: Route, risk: string): ProbeResult {
+function skipped(ctx: CheckContext, route: Pick<Route, 'id'>, risk: string): ProbeResult {
   const defect = `on AISBF ${ctx.contract.release} a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
   return needMissing('a provider that may be streamed to', `${route.id} was not streamed: ${defect}, and ${risk}`, [], {
     because: 'stream-may-harm',
@@ -57,7 +57,12 @@ function skipped(ctx: CheckContext, route: Route, risk: string): ProbeResult {
  * Returns the result of a stream that must not be sent, or undefined if it may be sent. Ends the test case if the nodes fail to list
  * their providers.
  */
-export function* whyNoStream(ctx: CheckContext, to: Destination, route: Route, chat: Chat): Judging<ProbeResult | undefined> {
+export function* whyNoStream(
+  ctx: CheckContext,
+  to: Destination,
+  route: Pick<Route, 'id' | 'forceStream'>,
+  chat: Chat,
+): Judging<ProbeResult | undefined> {
   if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
   const listing = yield* listingBehind(ctx, to, chat);
   if ('unreadable' in listing) {

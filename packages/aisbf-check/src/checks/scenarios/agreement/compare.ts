@@ -54,22 +54,32 @@ export interface NodeValue {
 }
 
 /** Compares what nodes gave. */
-export function* comparisonOf(ctx: CheckContext, values: readonly NodeValue[]): Judging<Comparison> {
+export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
+  const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
+  return compareValues(values, reads.length, yield* processes(ctx, undefined));
+}
+
+/**
+ * Groups nodes by their values.
+ * @param processOf maps nodes that are one process to the same name
+ */
+export function compareValues(
+  values: readonly { readonly node: string; readonly value: Json }[],
+  asked: number,
+  processOf: ReadonlyMap<string, string> = new Map(),
+): Comparison {
   const byText = new Map<string, { readonly value: Json; readonly nodes: string[] }>();
-  for (const { node, read } of values) {
-    if (read.kind === 'ended') continue;
-    const { value } = read.value;
+  for (const { node, value } of values) {
     const canonical = stringify(value);
     const group = byText.get(canonical) ?? { value, nodes: [] };
     group.nodes.push(node);
     byText.set(canonical, group);
   }
-  const processOf = yield* processes(ctx, undefined);
   const groups = [...byText.values()]
     .map((group): Group => ({ ...group, processes: new Set(group.nodes.map((node) => processOf.get(node) ?? node)).size }))
     .toSorted((a, b) => b.processes - a.processes);
   return {
-    asked: values.length,
+    asked,
     answered: groups.reduce((sum, { nodes }) => sum + nodes.length, 0),
     processes: groups.reduce((sum, group) => sum + group.processes, 0),
     groups,

@@ -1,0 +1,62 @@
+import type { ChatKind } from '../checks/scenarios/chat-result.js';
+import type { Response } from '../model/observation.js';
+import type { Destination } from '../model/probe-request.js';
+import type { SourceLocation, Spec } from '../model/spec.js';
+import type { SpecKind } from '../model/spec-result.js';
+import type { TestResult } from '../model/test-result.js';
+import type { Mismatch, Undecided } from './expect/mismatch.js';
+
+/** A failed chat of a spec has the codes and data of any failed chat. */
+export interface SpecResultKind {
+  readonly code: SpecKind['code'] | ChatKind['code'] | 'too-slow';
+  readonly data: SpecKind['data'] & ChatKind['data'] & { readonly ms: number; readonly max: number };
+}
+
+export type SpecResult = TestResult<SpecResultKind>;
+
+/** What came of one step on one target. */
+export interface CallResult {
+  readonly to: Destination;
+  readonly result: SpecResult;
+  readonly response?: Response | undefined;
+  /** Milliseconds since the run began. It is undefined if the request was not sent. */
+  readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;
+}
+
+/** Adds the place in the spec file that a result is about. */
+export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, text }: SourceLocation): SpecResult => ({
+  ...result,
+  data: { ...result.data, file, line, column, sourceLine: text },
+});
+
+const MAX_DIFF_CHARS = 20_000;
+
+function diffOf({ diff }: Mismatch): SpecResult['data'] {
+  if (diff === undefined) return {};
+  const [expectedJson, receivedJson] = [JSON.stringify(diff.expected), JSON.stringify(diff.received)];
+  return expectedJson.length + receivedJson.length > MAX_DIFF_CHARS ? {} : { expectedJson, receivedJson };
+}
+
+/** Turns a passed result into the one that an evaluation calls for, with the same evidence and data. */
+export function withEvaluation(
+  base: SpecResult,
+  evaluation: Mismatch | Undecided,
+  code: SpecResult['code'] = 'unmet-expectation',
+): SpecResult {
+  if (evaluation.kind === 'undecided')
+    return {
+      ...base,
+      status: 'unknown',
+      code: 'inconclusive',
+      reason: evaluation.why,
+      data: { ...base.data, because: evaluation.because },
+    };
+  const { expected, received, late } = evaluation;
+  return {
+    ...base,
+    status: 'fail',
+    code: late === undefined ? code : 'too-slow',
+    reason: `expected ${expected}, got ${received}`,
+    data: { ...base.data, expected, received, ...late, ...diffOf(evaluation) },
+  };
+}

@@ -1,0 +1,104 @@
+import { uniq } from 'es-toolkit';
+import { toJson } from '../../checks/core/json.js';
+import { completionDetails, type ToolCall } from '../../contracts/completion-details.js';
+import type { ChatMeaning } from '../../contracts/contract.js';
+import { parseJson } from '../../model/json-text.js';
+import type { HttpResponse } from '../../model/observation.js';
+import type { Expected } from '../../model/spec.js';
+import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
+import { applyExpression } from './jmespath.js';
+import { quote } from './matchers.js';
+import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
+import { evaluateSchema } from './response-assertions.js';
+
+/** A chat that completed. */
+export interface Completion {
+  readonly http: HttpResponse;
+  readonly meaning: ChatMeaning;
+  readonly durationMs: number;
+  /** The providers that the route may send the prompt to, as the node lists them. It is undefined if the node does not list them. */
+  readonly members: readonly string[] | undefined;
+  readonly variables: Variables;
+}
+
+function parsed(text: string): { readonly json: unknown } | undefined {
+  try {
+    return { json: parseJson(text) };
+  } catch {
+    // The caller reports the text that is not JSON.
+    return undefined;
+  }
+}
+
+function describeAnswer({ http, meaning }: Completion): string {
+  const { toolCalls, finishReason } = completionDetails(http);
+  if (toolCalls.length > 0) return `a call of ${uniq(toolCalls.map(({ name }) => name)).join(', ')}`;
+  return `text: ${quote(meaning.text ?? '')}${finishReason === 'length' ? ', cut off at max_tokens' : ''}`;
+}
+
+type ExpectedCall = Extract<Expected, { kind: 'toolCall' }>;
+
+function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: ExpectedCall, variables: Variables): Evaluation {
+  const json = parsed(call.arguments === '' ? '{}' : call.arguments);
+  if (json === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
+  for (const [template, matcher] of Object.entries(matchers)) {
+    const expression = fillExpression(template, variables);
+    const projection = applyExpression(expression, json.json);
+    const value = 'value' in projection ? projection.value : null;
+    const evaluation = evaluateMatcher(`argument ${expression} of ${call.name}`, value, fillMatcher(matcher, variables));
+    if (evaluation !== undefined) return { ...evaluation, received: quote(toJson(json.json)) };
+  }
+  return undefined;
+}
+
+function evaluateToolCall(completion: Completion, expected: ExpectedCall): Evaluation {
+  const name = fillText(expected.name, completion.variables);
+  const calls = completionDetails(completion.http).toolCalls.filter((call) => call.name === name);
+  if (calls.length === 0) return mismatch(`a call of ${name}`, describeAnswer(completion));
+  const evaluations = calls.map((call) => evaluateArguments(call, expected, completion.variables));
+  return evaluations.includes(undefined) ? undefined : evaluations[0];
+}
+
+function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowed: readonly string[]): Evaluation {
+  const expected = `only the providers ${allowed.join(', ')}`;
+  if (servedBy !== undefined && !allowed.includes(servedBy)) return mismatch(expected, `a response from ${servedBy}`);
+  const forbidden = (members ?? []).filter((provider) => !allowed.includes(provider));
+  if (forbidden.length > 0) return mismatch(expected, `a route that may also reach ${forbidden.join(', ')}`);
+  if (servedBy !== undefined || members !== undefined) return undefined;
+  return undecided('the response does not name its provider, and no declared identity can list the members of this route');
+}
+
+/** Evaluates an expectation that only a chat can have. */
+export function evaluateCompletion(completion: Completion, expected: Expected): Evaluation {
+  const { http, meaning, durationMs, variables } = completion;
+  switch (expected.kind) {
+    case 'content': {
+      const evaluation = evaluateMatcher('the answer', meaning.text ?? '', fillMatcher(expected.matcher, variables));
+      return evaluation && { ...evaluation, received: describeAnswer(completion) };
+    }
+    case 'contentSchema': {
+      const answer = parsed(meaning.text ?? '');
+      return answer === undefined
+        ? mismatch('a JSON answer', describeAnswer(completion))
+        : evaluateSchema('an answer', answer.json, expected.schema);
+    }
+    case 'toolCall':
+      return evaluateToolCall(completion, expected);
+    case 'finishReason': {
+      const { finishReason } = completionDetails(http);
+      if (finishReason === undefined) return undecided('the response states no finish reason');
+      return evaluateMatcher('the finish reason', finishReason, fillMatcher(expected.matcher, variables));
+    }
+    case 'servedBy':
+      return evaluateServedBy(completion, expected.providers);
+    case 'maxFirstTokenMs':
+      return evaluateTime('the first token', completionDetails(http).firstTokenMs ?? durationMs, expected.limit);
+    case 'maxTokens': {
+      const { totalTokens } = meaning;
+      if (totalTokens === undefined) return undecided('the response reports no usage');
+      return totalTokens <= expected.limit ? undefined : mismatch(`at most ${expected.limit} tokens`, String(totalTokens));
+    }
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,82 @@
+import { isEqual } from 'es-toolkit';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import type { JsonType, Matcher } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+
+const MAX_QUOTED = 200;
+
+/** Returns a value as JSON on one line. A long one is cut. */
+export function quote(value: Json): string {
+  const text = JSON.stringify(value);
+  return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text;
+}
+
+export function typeOf(value: Json): JsonType {
+  if (value === null) return 'null';
+  if (isJsonList(value)) return 'array';
+  if (typeof value === 'string') return 'string';
+  if (typeof value === 'number') return 'number';
+  return typeof value === 'boolean' ? 'boolean' : 'object';
+}
+
+export function lengthOf(value: Json): number | undefined {
+  if (typeof value === 'string') return [...value].length;
+  if (isJsonList(value)) return value.length;
+  return isJsonObject(value) ? Object.keys(value).length : undefined;
+}
+
+/** An object needs only the fields that the part names. Everything else must be equal. */
+function hasFields(value: Json | undefined, part: Json): boolean {
+  if (!isJsonObject(value) || !isJsonObject(part)) return isEqual(value, part);
+  return Object.entries(part).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
+}
+
+function contains(value: Json, part: Json): boolean | undefined {
+  if (typeof value === 'string') return typeof part === 'object' ? undefined : value.includes(String(part));
+  if (isJsonList(value)) return value.some((item) => hasFields(item, part));
+  return isJsonObject(value) && isJsonObject(part) ? hasFields(value, part) : undefined;
+}
+
+const negate = (holds: boolean | undefined): boolean | undefined => (holds === undefined ? undefined : !holds);
+
+/**
+ * Whether a value meets a matcher. The result is undefined if a condition does not apply to the type of the value. `not` keeps that,
+ * so that `not: { contains: x }` cannot pass on a misspelt field.
+ */
+export function meets(value: Json, matcher: Matcher): boolean | undefined {
+  const { equals, matches, oneOf, min, max, length, type, not } = matcher;
+  const number = typeof value === 'number' ? value : undefined;
+  const size = lengthOf(value);
+  const results = [
+    equals === undefined || isEqual(value, equals),
+    matches === undefined || (typeof value === 'string' ? new RegExp(matches).test(value) : undefined),
+    matcher.contains === undefined || contains(value, matcher.contains),
+    oneOf === undefined || oneOf.some((allowed) => isEqual(value, allowed)),
+    min === undefined || (number === undefined ? undefined : number >= min),
+    max === undefined || (number === undefined ? undefined : number <= max),
+    length === undefined || (size === undefined ? undefined : meets(size, length)),
+    type === undefined || typeOf(value) === type,
+    not === undefined || negate(meets(value, not)),
+  ];
+  return results.includes(undefined) ? undefined : results.every(Boolean);
+}
+
+/** Whether a matcher compares with numbers. A header is text, and is read as a number for such a matcher. */
+export const isNumeric = ({ equals, oneOf = [], min, max, type, not }: Matcher): boolean =>
+  [equals, min, max, ...oneOf].some((value) => typeof value === 'number') || type === 'number' || (not !== undefined && isNumeric(not));
+
+/** Returns the predicate of a sentence: `to be 768`, `to contain "a" and to match /b/`. */
+export function describeMatcher({ equals, matches, contains: part, oneOf, min, max, length, type, not }: Matcher): string {
+  const conditions = [
+    equals !== undefined && `to be ${quote(equals)}`,
+    type !== undefined && `to be of type ${type}`,
+    matches !== undefined && `to match /${matches}/`,
+    part !== undefined && `to contain ${quote(part)}`,
+    oneOf !== undefined && `to be one of ${quote(oneOf)}`,
+    min !== undefined && `to be at least ${min}`,
+    max !== undefined && `to be at most ${max}`,
+    length !== undefined && describeMatcher(length).replaceAll('to be ', 'to have a length of '),
+    not !== undefined && `not ${describeMatcher(not)}`,
+  ];
+  return conditions.filter(Boolean).join(' and ');
+}

@@ -1,0 +1,103 @@
+import type { CheckContext } from '../../checks/core/check.js';
+import { toJson } from '../../checks/core/json.js';
+import { jsonIn } from '../../contracts/captured-value.js';
+import { responseWords } from '../../contracts/http-response.js';
+import type { HttpResponse, Response } from '../../model/observation.js';
+import type { Expected, JsonSchema, Matcher } from '../../model/spec.js';
+import { DROPPED_HEADERS } from '../../record/redact.js';
+import { compileJsonSchema } from '../json-schema.js';
+import { fillExpression, fillMatcher, type Variables } from '../variables.js';
+import { applyExpression } from './jmespath.js';
+import { describeMatcher, isNumeric, meets, quote } from './matchers.js';
+import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
+
+/** A response with what is needed to evaluate it. */
+export interface Evaluated {
+  readonly ctx: CheckContext;
+  readonly response: Response;
+  readonly durationMs: number;
+  readonly variables: Variables;
+}
+
+const TRUNCATED = undecided('the response is too long to be kept whole', 'body-truncated');
+
+const isTruncated = (response: Response): boolean => 'truncated' in response && response.truncated === true;
+
+const describeNonJson = (response: Response): string =>
+  response.kind === 'http' ? `a body that is not JSON (${responseWords(response)})` : 'no value';
+
+function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {
+  if (DROPPED_HEADERS.has(name)) return undecided(`the header ${name} carries credentials, so it is never recorded`);
+  const text = Object.hasOwn(headers, name) ? headers[name] : undefined;
+  if (text !== undefined)
+    return evaluateMatcher(`header ${name}`, isNumeric(matcher) && /^-?[\d.]+$/.test(text) ? Number(text) : text, matcher);
+  // A header that is missing does not contain what the spec forbids.
+  const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
+  return (meets(null, matcher) ?? onlyForbids) ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
+}
+
+function evaluateExpression({ response, variables }: Evaluated, template: string, matcher: Matcher): Evaluation {
+  const expression = fillExpression(template, variables);
+  const json = jsonIn(response);
+  const expected = (): string => `${expression} ${describeMatcher(matcher)}`;
+  if (json === undefined) return mismatch(expected(), describeNonJson(response));
+  const projection = applyExpression(expression, json);
+  if ('value' in projection) return evaluateMatcher(expression, projection.value, matcher);
+  return mismatch(expected(), `a response that it does not apply to (${projection.error}): ${quote(toJson(json))}`);
+}
+
+/** @param subject what must fit the schema, such as `a body` */
+export function evaluateSchema(subject: string, value: unknown, schema: JsonSchema): Evaluation {
+  const [violation] = compileJsonSchema(schema)(value);
+  if (violation === undefined) return undefined;
+  return mismatch(`${subject} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
+}
+
+function evaluateShippedSchema({ ctx, response }: Evaluated, name: string): Evaluation {
+  const schema = ctx.contract.schemas[name];
+  if (schema === undefined) return undecided(`this release has no schema ${name}`);
+  const [issue] = schema.safeParse(jsonIn(response)).error?.issues ?? [];
+  if (issue === undefined) return undefined;
+  return mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`);
+}
+
+function evaluateBody(evaluated: Evaluated, expected: Expected): Evaluation {
+  const { response, variables } = evaluated;
+  const json = jsonIn(response);
+  switch (expected.kind) {
+    case 'json':
+      return evaluateExpression(evaluated, expected.expression, fillMatcher(expected.matcher, variables));
+    case 'body':
+      return evaluateMatcher('the body', response.kind === 'http' ? response.body : null, fillMatcher(expected.matcher, variables));
+    case 'rows':
+    case 'keys':
+    case 'ttl':
+      return evaluateMatcher(`the ${expected.kind}`, toJson(json), fillMatcher(expected.matcher, variables));
+    case 'schema':
+      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateSchema('a body', json, expected.schema);
+    case 'shippedSchema':
+      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(evaluated, expected.name);
+    default:
+      return undefined;
+  }
+}
+
+const ABOUT_THE_BODY: readonly Expected['kind'][] = ['json', 'body', 'rows', 'keys', 'ttl', 'schema', 'shippedSchema'];
+
+/** A scan that stopped at its limit has seen some of the keys. More keys cannot undo that one exists, or that there are enough. */
+function holdsForMoreKeys({ contains, length = {}, ...others }: Matcher): boolean {
+  return Object.keys(others).length === 0 && Object.keys(length).every((condition) => condition === 'min');
+}
+
+/** Evaluates an expectation that applies to any response. Those of chats, `status` and `sameOnAllNodes` are evaluated elsewhere. */
+export function evaluateResponse(evaluated: Evaluated, expected: Expected): Evaluation {
+  const { response, durationMs, variables } = evaluated;
+  if (expected.kind === 'maxLatencyMs') return evaluateTime('a response', durationMs, expected.limit);
+  if (expected.kind === 'header' && response.kind === 'http')
+    return evaluateHeader(response, expected.name, fillMatcher(expected.matcher, variables));
+  if (!ABOUT_THE_BODY.includes(expected.kind)) return undefined;
+  const evaluation = evaluateBody(evaluated, expected);
+  if (!isTruncated(response)) return evaluation;
+  if (expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher)) return undefined;
+  return response.kind === 'redis' ? undecided('the scan stopped at limits.maxScannedKeys', 'sweep-truncated') : TRUNCATED;
+}

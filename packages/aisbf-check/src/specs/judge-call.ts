@@ -1,0 +1,121 @@
+import { uniq } from 'es-toolkit';
+import { attempt, type Judging, observe } from '../checks/core/judging.js';
+import { pass } from '../checks/core/results.js';
+import { withoutResponse } from '../checks/core/without-response.js';
+import { timeoutsOf } from '../checks/probes/request-timeouts.js';
+import { chatResult } from '../checks/scenarios/chat-result.js';
+import { capturedValue } from '../contracts/captured-value.js';
+import { exchangeOf, hasResponse, type Responded } from '../contracts/exchange.js';
+import { isTimeout } from '../model/lost-connection.js';
+import type { Observation, Response } from '../model/observation.js';
+import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
+import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
+import { evaluateCompletion } from './expect/chat-assertions.js';
+import { type Evaluation, mismatch } from './expect/mismatch.js';
+import { evaluateResponse } from './expect/response-assertions.js';
+import { evaluateStatus } from './expect/status.js';
+import { accountOf, failedLogin } from './send/login.js';
+import { sendStep } from './send/send-step.js';
+import { isStoreAction } from './send/store-request.js';
+import type { SentStep, StepCall } from './step-call.js';
+
+function describeSilence({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
+  if (outcome.kind !== 'unanswered' || request.kind !== 'http') return 'none';
+  if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${outcome.class})`;
+  const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, request);
+  const limit = outcome.class === 'headers-timeout' ? headersTimeoutMs : requestTimeoutMs;
+  return `none in time (timeoutMs of the spec: ${limit.ms})`;
+}
+
+/** Returns the result of a request that got no response. */
+function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
+  const result = withoutResponse(request, observation.outcome);
+  if (result?.code !== 'no-answer') return result;
+  return withEvaluation(result, mismatch('a response', describeSilence(call, request, observation)), 'no-answer');
+}
+
+function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
+  const account = isStoreAction(call.step.action) ? undefined : accountOf(call.ctx, call.identity);
+  const login = account && (yield* failedLogin(call.ctx, account, call.to));
+  if (login === undefined) return undefined;
+  const observation = yield* observe(login);
+  const rejected = mismatch(`${call.identity} to log in`, `status ${exchangeOf(login, observation).reading.status} without a session`);
+  return resultWithoutResponse(call, login, observation) ?? withEvaluation(pass('', [login.key]), rejected, 'refused');
+}
+
+function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<SpecResult, 'factors'> {
+  if (provider !== undefined) return { factors: { provider } };
+  return candidates === undefined ? {} : { factors: { candidates } };
+}
+
+/** Names the providers that a failed call counted against. */
+function failedProvidersOf(request: HttpRequest, observation: Observation): SpecResult['data'] {
+  const { chat } = request;
+  const { lost, reading } = exchangeOf(request, observation);
+  const { code, reachedProvider, isEmpty } = reading.meaning;
+  const hasFailed = lost === undefined ? reachedProvider && code !== 'completed' && isEmpty !== true : isTimeout(lost);
+  const providers = chat?.providers ?? (chat?.sentinel === undefined ? [] : [chat.sentinel]);
+  return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};
+}
+
+/** Returns the passed result of a response, with the node and the provider that it came from. A failed chat also gives its code. */
+function* describeExchange({ ctx }: StepCall, { request, http }: Responded): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
+  const servedNode = http.servedBy?.node;
+  const base = pass('', [request.key], { status: http.status, ...(servedNode !== undefined && { servedNode }) });
+  if (request.chat === undefined || request.chat.isOtherInference === true) return { base };
+  const { status, code, data } = yield* chatResult(ctx, request);
+  const { failedProviders: _listedInResponse, ...chatData } = data;
+  return { base: { ...base, data: { ...base.data, ...chatData } }, ...(status !== 'pass' && { chatCode: code }) };
+}
+
+function missingCapture({ spec, step }: StepCall, response: Response, base: SpecResult): SpecResult | undefined {
+  const missing = step.captures.find(({ from }) => capturedValue(from, response) === null);
+  if (missing === undefined) return undefined;
+  const source = missing.from.kind === 'header' ? `the header ${missing.from.name}` : missing.from.expression;
+  return locatedAt(withEvaluation(base, mismatch(`a value of ${source} to capture as ${missing.name}`, 'none')), spec, missing.at);
+}
+
+function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
+  const { ctx, spec, step, variables } = call;
+  const { durationMs } = observation;
+  const sent = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
+  const exchange = sent !== undefined && hasResponse(sent) ? sent : undefined;
+  const { base, chatCode } =
+    exchange === undefined ? { base: pass('', [request.key]), chatCode: undefined } : yield* describeExchange(call, exchange);
+  const status = exchange && evaluateStatus(step, exchange);
+  if (status !== undefined) return locatedAt(withEvaluation(base, status.mismatch, chatCode ?? status.code), spec, status.at);
+  const completion = exchange && { http: exchange.http, meaning: exchange.reading.meaning, durationMs, members, variables };
+  const problems = step.expect.flatMap((assertion) => {
+    const evaluation: Evaluation =
+      evaluateResponse({ ctx, response, durationMs, variables }, assertion) ?? (completion && evaluateCompletion(completion, assertion));
+    return evaluation === undefined ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
+  });
+  // A wrong answer says more than a late one, and both say more than an expectation that could not be evaluated.
+  const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
+  return failure ?? missingCapture(call, response, base) ?? problems[0] ?? base;
+}
+
+/** Sends a step to one target, and evaluates all of its expectations but `sameOnAllNodes`. */
+export function* judgeCall(call: StepCall): Judging<CallResult> {
+  const { spec, step, to } = call;
+  const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });
+  const login = yield* resultOfLogin(call);
+  if (login !== undefined) return notSent(login);
+  const sending = yield* attempt(sendStep(call));
+  if (sending.kind === 'ended') return notSent(sending.verdict);
+  const { request } = sending.value;
+  const observation = yield* observe(request);
+  const { outcome, atMs, durationMs } = observation;
+  const response = outcome.kind === 'answered' ? outcome.answer : undefined;
+  const result =
+    response === undefined
+      ? locatedAt(resultWithoutResponse(call, request, observation) ?? pass('', [request.key]), spec, step.at)
+      : yield* judgeResponse(call, sending.value, observation, response);
+  const failedProviders = request.kind === 'http' ? failedProvidersOf(request, observation) : {};
+  return {
+    to,
+    result: { ...result, data: { ...result.data, ...failedProviders }, ...providersIn(request) },
+    response,
+    time: outcome.kind === 'withheld' ? undefined : { sentMs: atMs, endMs: atMs + durationMs },
+  };
+}

@@ -1,0 +1,43 @@
+import { uniq } from 'es-toolkit';
+import type { CheckContext } from '../checks/core/check.js';
+import { allowed, identityOf, testUserOf } from '../checks/core/nodes.js';
+import { needMissing, notEvaluated } from '../checks/core/results.js';
+import { notForHere } from '../checks/scenarios/convergence.js';
+import type { Spec, SpecStep } from '../model/spec.js';
+import type { SpecResult } from './call-result.js';
+import { accountOf } from './send/login.js';
+
+export const allStepsOf = ({ steps, cleanup }: Spec): readonly SpecStep[] => [...steps, ...cleanup];
+
+export const changesCluster = (spec: Spec): boolean => allStepsOf(spec).some(({ effect }) => effect === 'mutates');
+
+export const usernameOf = (ctx: CheckContext, identity: string): string | undefined =>
+  (identityOf(ctx.cluster, identity) ?? accountOf(ctx, identity))?.username;
+
+/** The loader has checked this for spec files, but a program can build a spec itself. */
+function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): boolean {
+  const testUser = testUserOf(ctx.cluster)?.username;
+  return allStepsOf(spec).some(
+    (step) => step.effect === 'mutates' && (testUser === undefined || usernameOf(ctx, step.as ?? identity) !== testUser),
+  );
+}
+
+/** Returns the result of a test that must send nothing, or undefined if it may run. */
+export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
+  if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
+  const missing = uniq(allStepsOf(spec).map(({ effect }) => effect))
+    .filter((effect) => !allowed(ctx, effect))
+    .toSorted()
+    .toReversed();
+  if (missing.length > 0)
+    return notEvaluated('withheld', `skipped: it needs --allow ${missing.join(',')}`, [], {
+      because: 'effect-not-allowed',
+      allow: missing.join(' and '),
+    });
+  if (!changesCluster(spec)) return undefined;
+  const production = notForHere(ctx);
+  if (production !== undefined) return notEvaluated('withheld', `not run: ${production}`, [], { because: 'in-production' });
+  return writesAsAnotherUser(ctx, spec, identity)
+    ? needMissing('the test user', 'not run: only the dedicated test user may change the cluster')
+    : undefined;
+}

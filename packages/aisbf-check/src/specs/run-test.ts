@@ -1,0 +1,101 @@
+import { sumBy, uniq } from 'es-toolkit';
+import type { Judging } from '../checks/core/judging.js';
+import { notApplicable, worst } from '../checks/core/results.js';
+import { destinationName } from '../model/key.js';
+import type { SpecStep } from '../model/spec.js';
+import type { CallResult, SpecResult } from './call-result.js';
+import { isStoreAction } from './send/store-request.js';
+import type { SpecTest } from './step-call.js';
+import { TestRun } from './test-run.js';
+
+interface StepResult {
+  readonly step: SpecStep;
+  readonly calls: readonly CallResult[];
+}
+
+const hasPassed = ({ result }: CallResult): boolean => result.status === 'pass';
+
+function durationOf({ calls }: StepResult): number {
+  const times = calls.flatMap(({ time }) => time ?? []);
+  return times.length === 0 ? 0 : Math.max(...times.map(({ endMs }) => endMs)) - Math.min(...times.map(({ sentMs }) => sentMs));
+}
+
+function waitingTimes(steps: readonly StepResult[]): SpecResult['data'] {
+  const polled = steps
+    .filter(({ step }) => step.withinMs !== undefined)
+    .flatMap(({ step, calls }) => calls.filter(hasPassed).map((call) => ({ step, call })));
+  const times = polled.map(({ step: { action }, call: { to, time } }) => {
+    const name = isStoreAction(action) ? { sql: 'MySQL', redis: 'Redis' }[action.kind] : destinationName(to);
+    return [name, time === undefined ? 0 : time.endMs - time.sentMs] as const;
+  });
+  return times.length === 0 ? {} : { convergedAfterMs: Object.fromEntries(times.toSorted(([, a], [, b]) => a - b)) };
+}
+
+/** Returns the worst result of a step, with the targets on which it failed. */
+function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecResult | undefined {
+  const result = worst(calls.map((call) => call.result));
+  if (result?.status !== 'fail') return result;
+  const targetsWith = (status: SpecResult['status']): readonly string[] =>
+    isStoreAction(step.action) ? [] : calls.filter((call) => call.result.status === status).map(({ to }) => destinationName(to));
+  const [failedOn, passedOn] = [targetsWith('fail'), targetsWith('pass')];
+  const isElsewhere = failedOn.some((name) => name !== destinationName(origin));
+  return {
+    ...result,
+    reason: isElsewhere ? `on ${failedOn.join(', ')}: ${result.reason}` : result.reason,
+    data: { ...result.data, failedOn, passedOn },
+  };
+}
+
+function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
+  const results = steps.flatMap((step) => resultOfStep(test, step) ?? []);
+  const calls = steps.flatMap((step) => step.calls.map(({ result }) => result));
+  // The first problem decides. A passed test keeps the data of its last chat, which name the provider.
+  const decisive =
+    results.find(({ status }) => status !== 'pass') ?? results.findLast(({ factors }) => factors !== undefined) ?? results[0];
+  if (decisive === undefined) return notApplicable('inconclusive', 'the spec has no step with a target');
+  const failedProviders = uniq(calls.flatMap(({ data }) => data.failedProviders ?? []));
+  return {
+    ...decisive,
+    ...(decisive.status === 'pass' && { reason: 'every expectation is met', evidence: uniq(calls.flatMap(({ evidence }) => evidence)) }),
+    data: {
+      ...decisive.data,
+      latencyMs: sumBy(steps, durationOf),
+      ...waitingTimes(steps),
+      ...(failedProviders.length > 0 && { failedProviders }),
+    },
+  };
+}
+
+function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
+  const { spec } = test;
+  const run = new TestRun(test, attempt);
+  yield* run.logIn();
+  const steps: StepResult[] = [];
+  for (const step of spec.steps) {
+    const calls = yield* run.run(step);
+    steps.push({ step, calls });
+    if (!calls.every(hasPassed)) break;
+  }
+  for (const step of run.hasSent ? spec.cleanup : []) if (run.canRun(step)) steps.push({ step, calls: yield* run.run(step) });
+  yield* run.reloadTestUser();
+  return summarize(test, steps);
+}
+
+/** Runs a test. With `passes`, it makes only as many attempts as it takes to know the result. */
+export function* runTest(test: SpecTest): Judging<SpecResult> {
+  const { needed, attempts } = test.spec.passes ?? { needed: 1, attempts: 1 };
+  const passed: SpecResult[] = [];
+  const failed: SpecResult[] = [];
+  for (let attempt = 1; ; attempt++) {
+    const result = yield* runAttempt(test, attempt);
+    const lastFailure = failed.at(-1);
+    // The runner does not repeat a call that failed at a provider, so that failure is the result.
+    if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;
+    if (attempts === 1 || (result.status !== 'pass' && result.status !== 'fail')) return result;
+    (result.status === 'pass' ? passed : failed).push(result);
+    const count = `${passed.length} of ${attempt} attempts passed`;
+    if (passed.length === needed)
+      return failed.length === 0 ? result : { ...result, reason: `${count}; ${failed[0]?.reason}`, flaky: true };
+    if (failed.length > attempts - needed) return { ...result, reason: `${result.reason} (${count}, and ${needed} of ${attempts} must)` };
+  }
+}

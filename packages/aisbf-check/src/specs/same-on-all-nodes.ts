@@ -1,0 +1,89 @@
+import { isEqual } from 'es-toolkit';
+import type { CheckContext } from '../checks/core/check.js';
+import { type Judging, together } from '../checks/core/judging.js';
+import { shared } from '../checks/core/shared.js';
+import { type Comparison, compareValues } from '../checks/scenarios/agreement/compare.js';
+import { structuralDiff } from '../checks/scenarios/agreement/structural-diff.js';
+import { jsonIn } from '../contracts/captured-value.js';
+import type { Destination } from '../model/probe-request.js';
+import type { Json } from '../model/test-result.js';
+import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
+import { applyExpression } from './expect/jmespath.js';
+import { quote } from './expect/matchers.js';
+import { type Evaluation, mismatch, undecided } from './expect/mismatch.js';
+import { judgeCall } from './judge-call.js';
+import type { StepCall } from './step-call.js';
+import { comparedNodes } from './targets.js';
+import { fillExpression } from './variables.js';
+
+/** Builds the same call for any target. */
+export type CallFor = (to: Destination) => StepCall;
+
+const MAX_LISTED = 3;
+
+const listNodes = (nodes: readonly string[]): string =>
+  nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
+
+/** The value is null if the response has none. */
+function valueIn({ response }: CallResult, expression: string): Json {
+  const projection = response && applyExpression(expression, jsonIn(response));
+  return projection !== undefined && 'value' in projection ? projection.value : null;
+}
+
+interface Subject {
+  readonly call: StepCall;
+  readonly callFor: CallFor;
+  readonly expression: string;
+}
+
+/** All tests of a spec share this work if they send the same requests. Otherwise it would grow with the square of the nodes. */
+const comparisonOf = shared(
+  ({ call, expression }: Subject) => JSON.stringify([call.id, call.identity, expression]),
+  function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
+    const values = yield* together(
+      comparedNodes(ctx, call.spec).map(function* (node) {
+        const called = yield* judgeCall({ ...callFor({ kind: 'node', id: node }), pauseMs: undefined });
+        // The error of a node is a failure of its own test, and no value to compare with.
+        const hasValue = called.result.status === 'pass' || called.result.code === 'too-slow' || called.result.data.status === 200;
+        return hasValue ? [{ node, value: valueIn(called, expression) }] : [];
+      }),
+    );
+    return compareValues(values.flat(), values.length);
+  },
+);
+
+function evaluateAgreement(value: Json, expression: string, { asked, answered, groups }: Comparison): Evaluation {
+  const [largest] = groups;
+  if (largest === undefined || (answered < 2 && asked > 1))
+    return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
+  // A misspelt expression gives null on every node.
+  if (groups.length === 1 && largest.value === null) return mismatch(`a value of ${expression} to compare`, 'none');
+  if (largest.nodes.length * 2 <= answered) {
+    const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
+    return mismatch(`${expression} to be the same on all nodes`, values.join('; '));
+  }
+  if (isEqual(value, largest.value)) return undefined;
+  const differences = mismatch(
+    `${expression} to be the same as on ${listNodes(largest.nodes)}`,
+    structuralDiff(largest.value, value).join('; '),
+  );
+  return { ...differences, diff: { expected: largest.value, received: value } };
+}
+
+function* judgeAgreement(called: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
+  for (const assertion of call.step.expect) {
+    if (assertion.kind !== 'sameOnAllNodes') continue;
+    const expression = fillExpression(assertion.expression, call.variables);
+    const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
+    const evaluation = evaluateAgreement(valueIn(called, expression), expression, comparison);
+    if (evaluation !== undefined) return locatedAt(withEvaluation(called.result, evaluation, 'differs'), call.spec, assertion.at);
+  }
+  return called.result;
+}
+
+/** Sends a step to one target and evaluates it. For `sameOnAllNodes`, the target must have the value that most nodes have. */
+export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
+  const call = callFor(to);
+  const called = yield* judgeCall(call);
+  return called.result.status === 'pass' ? { ...called, result: yield* judgeAgreement(called, call, callFor) } : called;
+}

@@ -1,0 +1,29 @@
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import { destinationName, digest } from '../../model/key.js';
+import type { Json } from '../../model/test-result.js';
+import type { StepCall } from '../step-call.js';
+
+export type JsonFields = { readonly [field: string]: Json };
+
+/** A chat that sets no limit gets this one. It is enough for a tool call or a short JSON answer. */
+export const DEFAULT_MAX_TOKENS = 256;
+
+export const withTokenLimit = (fields: JsonFields): JsonFields =>
+  'max_tokens' in fields || 'max_completion_tokens' in fields ? fields : { ...fields, max_tokens: DEFAULT_MAX_TOKENS };
+
+function marked(message: Json, marker: string): Json {
+  if (!isJsonObject(message)) return message;
+  const { content } = message;
+  if (isJsonList(content)) return { ...message, content: [{ type: 'text', text: marker }, ...content] };
+  return { ...message, content: `${marker} ${typeof content === 'string' ? content : ''}` };
+}
+
+/** Nodes share a response cache, so the same chat on a second node would never reach the provider. This makes the messages unique. */
+export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: StepCall): JsonFields {
+  const { messages } = fields;
+  if (!isJsonList(messages)) return fields;
+  const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], 20)}:`;
+  const lastOfUser = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
+  const position = Math.max(0, lastOfUser);
+  return { ...fields, messages: messages.map((message, index) => (index === position ? marked(message, marker) : message)) };
+}

@@ -1,0 +1,76 @@
+import { mapValues } from 'es-toolkit';
+import { asIdentity, asNobody, factorsOf } from '../../checks/probes/http.js';
+import { destinationName, digest, requestKey } from '../../model/key.js';
+import type { Destination, HttpRequest } from '../../model/probe-request.js';
+import { type MultipartField, NOBODY, type RequestAction, type RequestBody } from '../../model/spec.js';
+import type { StepCall } from '../step-call.js';
+import { fillHeader, fillJson, fillPath, fillText, fillTexts, type Variables } from '../variables.js';
+
+/** What a step says about its request. The call adds the target and the credentials. */
+export type RequestParts = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'form' | 'rawBody'>;
+
+/** Specs have sessions of their own, so that a spec which logs out does not disturb the built-in checks. */
+export const sessionName = (account: string, to: Destination): string => `${account}'s spec session on ${destinationName(to)}`;
+
+/** The HTML standard escapes only these characters in the names of a multipart body. */
+const multipartName = (name: string): string => name.replace(/["\r\n]/g, encodeURIComponent);
+
+function multipart(fields: readonly MultipartField[], variables: Variables): Pick<RequestParts, 'rawBody' | 'headers'> {
+  // The boundary depends on the content, so no captured value can contain it.
+  const boundary = `aisbf-check-${digest([fields, variables], 24)}`;
+  const parts = fields.flatMap(({ name, value, file }) => {
+    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${multipartName(name)}"`;
+    if (file === undefined) return [`${head}\r\n\r\n${fillText(value, variables)}\r\n`];
+    const contentType = fillHeader(file.contentType, {});
+    return [`${head}; filename="${multipartName(file.name)}"\r\nContent-Type: ${contentType}\r\n\r\n`, { base64: value }, '\r\n'];
+  });
+  return { rawBody: [...parts, `--${boundary}--\r\n`], headers: { 'content-type': `multipart/form-data; boundary=${boundary}` } };
+}
+
+function bodyParts(body: RequestBody | undefined, variables: Variables): Omit<RequestParts, 'method' | 'path'> {
+  switch (body?.kind) {
+    case 'json':
+      return { body: fillJson(body.value, variables) };
+    case 'form':
+      return { form: fillTexts(body.fields, variables) };
+    case 'multipart':
+      return multipart(body.fields, variables);
+    case 'text':
+      return { rawBody: [fillText(body.text, variables)], headers: { 'content-type': 'text/plain; charset=utf-8' } };
+    default:
+      return {};
+  }
+}
+
+export function pathOf({ path, query = {} }: RequestAction, variables: Variables): string {
+  const filled = fillPath(path, variables);
+  const search = new URLSearchParams(fillTexts(query, variables)).toString();
+  return search === '' ? filled : `${filled}${filled.includes('?') ? '&' : '?'}${search}`;
+}
+
+export function requestParts(action: RequestAction, variables: Variables): RequestParts {
+  const body = bodyParts(action.body, variables);
+  const headers = { ...body.headers, ...mapValues(action.headers ?? {}, (value) => fillHeader(value, variables)) };
+  return { method: action.method, path: pathOf(action, variables), ...body, ...(Object.keys(headers).length > 0 && { headers }) };
+}
+
+/** Builds the probe of a call, with the token or the session of its identity. */
+export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
+  const isAccount = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
+  const bearer = isAccount || identity === NOBODY ? asNobody : asIdentity(identity);
+  const addressed = { to, bearer, ...(isAccount && { jar: sessionName(identity, to) }) };
+  const [pathWithoutQuery] = parts.path.split('?', 1);
+  const { endpoints } = ctx.contract;
+  return {
+    kind: 'http',
+    // The id already determines the headers and the body, and leaving them out keeps thousands of keys cheap.
+    key: requestKey({ ...addressed, method: parts.method, path: parts.path, nth: id }),
+    effect: step.effect,
+    factors: { ...factorsOf(to, bearer), ...(isAccount && { identity }) },
+    ...addressed,
+    ...parts,
+    step: options,
+    ...(pauseMs !== undefined && { pauseMs }),
+    ...(pathWithoutQuery === endpoints.health.path && { health: true }),
+  };
+}

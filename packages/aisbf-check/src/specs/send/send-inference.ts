@@ -1,0 +1,81 @@
+import { attempt, end, type Judging, observe, together } from '../../checks/core/judging.js';
+import { nodesBehind } from '../../checks/core/nodes.js';
+import { harmKind } from '../../checks/probes/chat.js';
+import { toNode } from '../../checks/probes/http.js';
+import { groupOf } from '../../checks/scenarios/send-chat.js';
+import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
+import { meaningOf } from '../../checks/scenarios/ways.js';
+import type { ModelRef } from '../../contracts/contract.js';
+import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
+import type { SentStep, StepCall } from '../step-call.js';
+import { httpRequest, type RequestParts } from './http-request.js';
+import { callerOf, routeMembers } from './route-members.js';
+
+/** A request that a node counts against a provider if it fails. */
+export interface Inference {
+  /** It is undefined if the request names no model that the contract knows. */
+  readonly model: ModelRef | undefined;
+  readonly isChat: boolean;
+  readonly isStream: boolean;
+  readonly forceStream: boolean;
+  /** Builds the request for a call. Each target gets its own marker. */
+  partsFor(call: StepCall): RequestParts;
+}
+
+export function inferenceRequest(call: StepCall, parts: RequestParts, chat: ChatHarm, provider?: string): HttpRequest {
+  const request = httpRequest(call, parts);
+  const factors = {
+    ...request.factors,
+    ...(provider !== undefined && { provider }),
+    ...(chat.providers && { candidates: chat.providers }),
+  };
+  return { ...request, effect: 'spends', factors, chat };
+}
+
+/**
+ * The runner lets a direct call through the balancer only after its provider has served every node. This sends the same request to the nodes first.
+ * Returns true if all of them rejected it without calling a provider.
+ */
+function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<boolean> {
+  const results = yield* together(
+    nodesBehind(call.ctx, call.to).map(function* (node): Judging<boolean> {
+      const sent = yield* attempt(sendInference({ ...call, to: toNode(node) }, inference));
+      const meaning = sent.kind === 'value' && sent.value.request.kind === 'http' ? yield* meaningOf(sent.value.request) : undefined;
+      return meaning?.reachedProvider === false && meaning.code !== 'in-cooldown';
+    }),
+  );
+  return results.every(Boolean);
+}
+
+function* streamMarks(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
+  const { ctx, to, spec } = call;
+  const chat = { identity: callerOf(call), model, stream: true } as const;
+  const unsafe = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
+  if (unsafe !== undefined) end(unsafe);
+  const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
+  // A user's own provider has no direct control that the runner could wait for, and it never goes into cooldown.
+  return { ...(model.kind !== 'user-provider' && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
+}
+
+function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
+  const { model, isStream } = inference;
+  // Requests with unknown providers form a group, which the runner sends one by one and stops at the first failure of a provider.
+  if (model === undefined)
+    return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
+  const kind = harmKind(model);
+  const stream = isStream ? yield* streamMarks(call, model, inference) : {};
+  const { reachable, listed } = yield* routeMembers(call, model, isStream);
+  const isHarmless = call.to.kind === 'balancer' && kind === 'direct' && (yield* isRejectedByAllNodes(call, inference));
+  const group = reachable === undefined && { sentinel: groupOf({ identity: callerOf(call), model }) };
+  return { harm: { kind, providers: isHarmless ? [] : reachable, ...group, ...stream }, members: listed };
+}
+
+/** Sends a request that may reach a provider, under the same safety rules as the chats of the built-in checks. */
+export function* sendInference(call: StepCall, inference: Inference): Judging<SentStep> {
+  const { model, isChat } = inference;
+  const { harm, members } = yield* harmOf(call, inference);
+  const provider = model !== undefined && harmKind(model) === 'direct' ? model.id : undefined;
+  const request = inferenceRequest(call, inference.partsFor(call), isChat ? harm : { ...harm, isOtherInference: true }, provider);
+  yield* observe(request);
+  return { request, members };
+}

@@ -1,0 +1,23 @@
+import { globLiteral, redisRequest } from '../../checks/probes/redis.js';
+import { sqlRequest } from '../../checks/probes/sql.js';
+import type { ReadRequest } from '../../model/probe-request.js';
+import type { Action } from '../../model/spec.js';
+import type { StepCall } from '../step-call.js';
+import { bindStatement, fillText } from '../variables.js';
+
+export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
+
+export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
+
+function readOf(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
+  if (action.kind === 'sql')
+    return sqlRequest({ title: `of the spec ${spec.name}`, ...bindStatement(action.statement, variables), nth: id });
+  if (action.command === 'ttl') return redisRequest({ name: 'ttl', key: fillText(action.key, variables) }, id);
+  return redisRequest({ name: 'scan', pattern: fillText(action.key, variables, globLiteral) }, id);
+}
+
+/** Builds the probe of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
+export function storeRequest(action: StoreAction, call: StepCall): ReadRequest {
+  const { options, pauseMs } = call;
+  return { ...readOf(action, call), step: options, ...(pauseMs !== undefined && { pauseMs }) };
+}

@@ -1,0 +1,45 @@
+import type { CheckContext } from '../checks/core/check.js';
+import { probedNodes } from '../checks/core/nodes.js';
+import { toNode } from '../checks/probes/http.js';
+import type { Destination } from '../model/probe-request.js';
+import { NOBODY, SPECS_CHECK, type Spec, type SpecStep } from '../model/spec.js';
+import type { TestCase } from '../model/test-case.js';
+import { isStoreAction } from './send/store-request.js';
+
+const BALANCER: Destination = { kind: 'balancer' };
+
+const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cluster).map(({ id }) => id);
+
+/** Leaves out draining nodes. */
+function named(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
+  const nodes = nodeIds(ctx).filter((id) => names.includes(id));
+  const hasBalancer = names.includes('balancer') && ctx.cluster.entry !== undefined;
+  return [...nodes.map(toNode), ...(hasBalancer ? [BALANCER] : [])];
+}
+
+/** Returns the targets that get a test of this spec. */
+function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
+  if (typeof on !== 'string') return named(ctx, on);
+  return [...nodeIds(ctx).map(toNode), ...(on === 'all' && ctx.cluster.entry !== undefined ? [BALANCER] : [])];
+}
+
+/** Returns the targets of a step in the test whose first step went to `origin`. A store is asked once. */
+export function stepTargets(ctx: CheckContext, { on, action }: SpecStep, origin: Destination): readonly Destination[] {
+  if (on === 'same' || isStoreAction(action)) return [origin];
+  if (typeof on !== 'string') return named(ctx, on);
+  return nodeIds(ctx).flatMap((id) => (on === 'others' && origin.kind === 'node' && origin.id === id ? [] : toNode(id)));
+}
+
+/** Returns the nodes that `sameOnAllNodes` compares: those that the spec names, if it names several, and otherwise all. */
+export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] {
+  const nodes = specTargets(ctx, spec).flatMap((to) => (to.kind === 'node' ? to.id : []));
+  return nodes.length > 1 ? nodes : nodeIds(ctx);
+}
+
+export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
+  const tests = spec.identities.map((identity) => ({ check: SPECS_CHECK, ...(identity !== NOBODY && { identity }), part: spec.name }));
+  if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return tests;
+  return specTargets(ctx, spec).flatMap((to) =>
+    tests.map((test): TestCase => (to.kind === 'node' ? { ...test, node: to.id, entry: 'direct' } : { ...test, entry: 'balancer' })),
+  );
+}

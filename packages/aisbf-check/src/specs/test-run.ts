@@ -1,0 +1,157 @@
+import { omit } from 'es-toolkit';
+import { type Judging, together } from '../checks/core/judging.js';
+import { toNode } from '../checks/probes/http.js';
+import { capturedValue } from '../contracts/captured-value.js';
+import { destinationName, digest } from '../model/key.js';
+import { oncePer } from '../model/once.js';
+import type { Destination } from '../model/probe-request.js';
+import type { Spec, SpecStep } from '../model/spec.js';
+import type { StepOptions } from '../model/step-options.js';
+import type { TestData } from '../model/test-data.js';
+import type { Json } from '../model/test-result.js';
+import type { CallResult } from './call-result.js';
+import { expectsProviderError } from './expect/status.js';
+import { allStepsOf, changesCluster, usernameOf } from './permissions.js';
+import { poll } from './poll.js';
+import { judgeOnTarget } from './same-on-all-nodes.js';
+import { pathOf } from './send/http-request.js';
+import { accountOf, failedLogin } from './send/login.js';
+import { reloadAfter, sendReload } from './send/reload.js';
+import type { SpecTest, StepCall } from './step-call.js';
+import { timeoutOf } from './step-timeout.js';
+import { stepTargets } from './targets.js';
+import { type Variables, variablesIn } from './variables.js';
+
+const variablesOf = oncePer(({ action, expect }: SpecStep) => variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]));
+
+/** The tests of a plain spec send the same request to each target, so they can share what `sameOnAllNodes` or the balancer needs of other nodes. */
+const isPlain = oncePer(
+  (spec: Spec): boolean =>
+    allStepsOf(spec).length === 1 &&
+    !changesCluster(spec) &&
+    !spec.steps.flatMap(variablesOf).some((name) => name === 'unique' || name === 'node'),
+);
+
+/** One attempt of a test. It keeps the captured values, and knows when the last step ended. */
+export class TestRun {
+  readonly #test: SpecTest;
+  readonly #id: string;
+  readonly #variables: Record<string, Json>;
+  readonly #initialVariables: Variables;
+  #lastEndMs: number | undefined;
+
+  constructor(test: SpecTest, attempt: number) {
+    const { ctx, spec, identity, origin } = test;
+    const testId = `${spec.name} as ${identity} on ${destinationName(origin)}, attempt ${attempt}`;
+    const { redis } = ctx.cluster;
+    const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));
+    this.#test = test;
+    this.#id = isPlain(spec) ? `${spec.name}, attempt ${attempt}` : testId;
+    this.#initialVariables = {
+      ...(usesUnique && { unique: digest([ctx.seed, testId]) }),
+      ...(redis && { cachePrefix: redis.cachePrefix, responsePrefix: redis.responsePrefix }),
+    };
+    this.#variables = { ...this.#initialVariables };
+  }
+
+  get hasSent(): boolean {
+    return this.#lastEndMs !== undefined;
+  }
+
+  /** A login between two steps would count against `within`, and a cleanup step cannot log in after an interruption. */
+  *logIn(): Judging<void> {
+    const { ctx, spec, identity, origin } = this.#test;
+    const logins = allStepsOf(spec).flatMap((step) => {
+      const account = accountOf(ctx, step.as ?? identity);
+      return account === undefined ? [] : stepTargets(ctx, step, origin).map((to) => failedLogin(ctx, account, to));
+    });
+    const reload = reloadAfter(this.#test);
+    const forReload = reload?.nodes.map((node) => failedLogin(ctx, reload.account, toNode(node))) ?? [];
+    yield* together([...logins, ...forReload]);
+  }
+
+  *reloadTestUser(): Judging<void> {
+    const reload = reloadAfter(this.#test);
+    if (reload !== undefined && this.hasSent) yield* sendReload(this.#test.ctx, reload, this.#id);
+  }
+
+  /** Whether all values that a step needs have been captured. */
+  canRun(step: SpecStep): boolean {
+    const variables = this.#variablesFor(step, this.#test.origin, this.#variables);
+    return variablesOf(step).every((name) => Object.hasOwn(variables, name));
+  }
+
+  /** Runs a step on all of its targets at once. */
+  *run(step: SpecStep): Judging<readonly CallResult[]> {
+    const { ctx, origin } = this.#test;
+    const results = yield* together(
+      stepTargets(ctx, step, origin).map((to) =>
+        poll(step, this.#lastEndMs, (count, pauseMs) => judgeOnTarget(to, (target) => this.#call(step, target, count, pauseMs))),
+      ),
+    );
+    for (const { time } of results) if (time !== undefined) this.#lastEndMs = Math.max(this.#lastEndMs ?? 0, time.endMs);
+    this.#capture(step, results);
+    return results;
+  }
+
+  /** A step that failed may still have created something, and its cleanup needs the captured id. */
+  #capture({ captures }: SpecStep, results: readonly CallResult[]): void {
+    const origin = destinationName(this.#test.origin);
+    const response = (results.find(({ to }) => destinationName(to) === origin) ?? results[0])?.response;
+    if (response === undefined) return;
+    for (const { name, from } of captures) {
+      const value = capturedValue(from, response);
+      if (value !== null) this.#variables[name] = value;
+    }
+  }
+
+  #variablesFor(step: SpecStep, to: Destination, known: Variables): Variables {
+    const username = usernameOf(this.#test.ctx, step.as ?? this.#test.identity);
+    return { node: destinationName(to), ...(username !== undefined && { username }), ...known };
+  }
+
+  #call(step: SpecStep, to: Destination, pollCount: number, pauseMs: number | undefined): StepCall {
+    const { ctx, spec, identity } = this.#test;
+    return {
+      ctx,
+      spec,
+      step,
+      to,
+      pauseMs,
+      identity: step.as ?? identity,
+      variables: this.#variablesFor(step, to, this.#variables),
+      id: `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`,
+      options: this.#options(step, to, pollCount),
+    };
+  }
+
+  #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {
+    const { ctx, spec, origin } = this.#test;
+    const timeoutMs = timeoutOf(ctx.cluster.limits, step);
+    const secretCaptures = step.captures.filter(({ isSecret }) => isSecret).map(({ name, from }) => ({ name, from }));
+    const isCleanup = spec.cleanup.includes(step);
+    const removals = spec.cleanup.filter(({ effect }) => effect === 'mutates');
+    const writes = removals.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
+    const acceptedStatuses = step.expect.flatMap((expected) => (expected.kind === 'status' ? expected.accepted : []));
+    return {
+      ...((this.hasSent || pollCount > 0) && { isFollowUp: true }),
+      ...(changesCluster(spec) && { exclusiveTest: this.#id }),
+      ...(step.effect === 'spends' && expectsProviderError(step) && { mayFailProvider: true }),
+      ...(timeoutMs !== undefined && { timeoutMs }),
+      ...(secretCaptures.length > 0 && { secretCaptures }),
+      ...(step.effect === 'mutates' && !isCleanup && { writes }),
+      ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),
+    };
+  }
+
+  /** Captured values stay out of this text, because it is reported before they are known. */
+  #removedBy(step: SpecStep, to: Destination): TestData {
+    const { spec, identity } = this.#test;
+    const { action } = step;
+    const variables = this.#variablesFor(step, to, this.#initialVariables);
+    return {
+      what: `the test data of the spec "${spec.name}" on ${destinationName(to)}, as ${step.as ?? identity}`,
+      removal: action.kind === 'request' ? `${action.method} ${pathOf(action, variables)}` : action.kind,
+    };
+  }
+}

@@ -1,0 +1,101 @@
+import { mapValues } from 'es-toolkit';
+import { isJsonList, isJsonObject } from '../model/json-value.js';
+import type { Matcher } from '../model/spec.js';
+import type { Json } from '../model/test-result.js';
+
+/** The values of `{{name}}`. A value is data: each function here encodes it for the place that it goes into. */
+export type Variables = Readonly<Record<string, Json>>;
+
+const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
+const ONLY_A_VARIABLE = new RegExp(`^${VARIABLE.source}$`);
+
+const valueIn = (variables: Variables, name: string): Json | undefined => (Object.hasOwn(variables, name) ? variables[name] : undefined);
+
+const asText = (value: Json): string => (typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value));
+
+/** Returns the names of the variables in any string of a value. */
+export const variablesIn = (value: unknown): readonly string[] =>
+  [...JSON.stringify(value).matchAll(VARIABLE)].map(([, name = '']) => name);
+
+/** Fills in the variables of a text. An unknown variable stays as it is. */
+export function fillText(
+  template: string,
+  variables: Variables,
+  encode: (text: string, offset: number) => string = (text) => text,
+): string {
+  return template.replace(VARIABLE, (written, name: string, offset: number) => {
+    const value = valueIn(variables, name);
+    return value === undefined ? written : encode(asText(value), offset);
+  });
+}
+
+/** A string that is nothing but a variable takes the type of its value, so that a captured number stays a number. */
+export function fillJson(template: Json, variables: Variables): Json {
+  if (typeof template === 'string') return valueIn(variables, ONLY_A_VARIABLE.exec(template)?.[1] ?? '') ?? fillText(template, variables);
+  if (isJsonList(template)) return template.map((item) => fillJson(item, variables));
+  if (!isJsonObject(template)) return template;
+  return Object.fromEntries(Object.entries(template).map(([key, value]) => [fillText(key, variables), fillJson(value, variables)]));
+}
+
+/** A value of `.` or `..` would move the request to another path. */
+const pathSegment = (text: string): string => (/^\.\.?$/.test(text) ? text.replaceAll('.', '%2E') : encodeURIComponent(text));
+
+export const fillPath = (template: string, variables: Variables): string =>
+  fillText(template.toWellFormed(), variables, pathSegment).replace(/[^\x21-\x7e]|#/gu, encodeURIComponent);
+
+/** A header holds printable ASCII only. A line break in it would begin another header. */
+export const fillHeader = (template: string, variables: Variables): string =>
+  fillText(template.toWellFormed(), variables).replace(/[^\x20-\x7e]/gu, encodeURIComponent);
+
+export const fillTexts = (templates: Readonly<Record<string, string>>, variables: Variables): Record<string, string> =>
+  mapValues(templates, (template) => fillText(template, variables));
+
+const QUOTED_IN_JMESPATH = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`(?:[^`\\]|\\.)*`/g;
+
+/** Inside quotes a value is escaped for those quotes. Outside, a whole number stays one, and anything else becomes a quoted field name. */
+export function fillExpression(template: string, variables: Variables): string {
+  const quoted = [...template.matchAll(QUOTED_IN_JMESPATH)];
+  return fillText(template, variables, (text, offset) => {
+    const quote = quoted.find(({ index, 0: { length } }) => index < offset && offset < index + length)?.[0][0];
+    if (quote === undefined) return /^-?\d+$/.test(text) ? text : JSON.stringify(text);
+    return quote === "'" ? text.replace(/['\\]/g, '\\$&') : JSON.stringify(text).slice(1, -1).replaceAll('`', '\\u0060');
+  });
+}
+
+const SQL_STRING_OR_VARIABLE = new RegExp(String.raw`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"|${VARIABLE.source}`, 'gs');
+
+/** `\%` and `\_` keep their backslash in MySQL, because LIKE needs it. */
+function sqlStringValue(literal: string): string {
+  const quote = literal.charAt(0);
+  return literal.slice(1, -1).replace(new RegExp(String.raw`\\([^%_])|${quote}${quote}`, 'gs'), (_, escaped?: string) => escaped ?? quote);
+}
+
+/** Turns each variable into a bound parameter. A string literal with a variable or a question mark in it becomes one parameter. */
+export function bindStatement(
+  template: string,
+  variables: Variables,
+): { readonly sql: string; readonly params: readonly (string | number)[] } {
+  const params: (string | number)[] = [];
+  const sql = template.replace(SQL_STRING_OR_VARIABLE, (written, name?: string) => {
+    if (name === undefined && !written.includes('?') && variablesIn(written).length === 0) return written;
+    const value = name === undefined ? fillText(sqlStringValue(written), variables) : fillJson(written, variables);
+    params.push(typeof value === 'number' ? value : asText(value));
+    return '?';
+  });
+  return { sql, params };
+}
+
+const regExpLiteral = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+
+export function fillMatcher(matcher: Matcher, variables: Variables): Matcher {
+  const { equals, matches, contains, oneOf, length, not } = matcher;
+  return {
+    ...matcher,
+    ...(equals !== undefined && { equals: fillJson(equals, variables) }),
+    ...(matches !== undefined && { matches: fillText(matches, variables, regExpLiteral) }),
+    ...(contains !== undefined && { contains: fillJson(contains, variables) }),
+    ...(oneOf && { oneOf: oneOf.map((value) => fillJson(value, variables)) }),
+    ...(length && { length: fillMatcher(length, variables) }),
+    ...(not && { not: fillMatcher(not, variables) }),
+  };
+}
