@@ -10,6 +10,7 @@ import { neededStores } from './needed-stores.js';
 import { observationsOf } from './observations.js';
 import { attributionsOf, remainderOf } from './remainder.js';
 import type { JudgedCase, RunView } from './rule.js';
+import { withoutSpecs } from './specs/spec-cases.js';
 
 /** So many requests are sent before all outcomes are looked at again; in large clusters, where that takes seconds, all at once. */
 const BATCH = 8;
@@ -38,7 +39,8 @@ function cameToNothing({ record: { repeated = [] } }: RunView, { id, attempts }:
  * Which test cases to judge once more, because what failed has several explanations: those whose outcome the explanations disagree about most.
  * None where every cause is known, or where nothing would tell more.
  */
-export function casesToRepeat(view: RunView, checks: readonly Check[], { most, allow }: RepeatLimits): readonly CaseId[] {
+export function casesToRepeat(run: RunView, checks: readonly Check[], { most, allow }: RepeatLimits): readonly CaseId[] {
+  const view = withoutSpecs(run);
   if (remainderOf(view, new Set()).length === 0) return [];
   const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
   const attributions = attributionsOf(view, explained);

@@ -1,3 +1,4 @@
+import { SPECS_CHECK } from '../model/spec.js';
 import type { Counted } from './counts-sentence.js';
 import { takesPart } from './factors.js';
 import { casesOf, groupedBy, identityOf, isUser, judged, plural } from './look.js';
@@ -16,6 +17,8 @@ export function countedTests(view: RunView, cases: readonly JudgedCase[], { culp
   const possible = checks.flatMap((check) => casesOf(view, check)).filter((testCase) => judged(testCase) && takesPart(testCase, culprits));
   const isAll = possible.length === cases.length;
   if (checks.join() === 'route-matrix') return { noun: 'chat', isAll };
+  if (checks.join() === SPECS_CHECK && view.ctx.cluster.specs !== undefined)
+    return { noun: 'test', which: new Set(cases.map(({ cell }) => cell.part)).size === 1 ? 'of this spec' : 'of these specs', isAll: true };
   if (checks.length > 1 && !culprits.some(({ factor }) => factor === 'identity')) {
     const needsUser = ({ cell }: JudgedCase) =>
       isUser(view, cell.identity) || (cell.node !== undefined && USER_CHECKS.includes(cell.check));

@@ -56,6 +56,19 @@ export function curlTarget(place: Place, path: string, cluster: Cluster): { read
   return { url, words: [...words, ...curlProxy(place.url, cluster, place.host), ...host] };
 }
 
+/** Longer files would fill the screen. */
+const MAX_INLINE_BASE64 = 2000;
+
+/** Returns the start of a pipeline that writes the body. `printf %b` keeps its line breaks on one line. */
+function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly string[] {
+  const commands = parts.map((part) => {
+    if (typeof part === 'string')
+      return `printf %b ${shellQuote(part.replaceAll('\\', '\\\\').replaceAll('\r', '\\r').replaceAll('\n', '\\n'))};`;
+    return part.base64.length > MAX_INLINE_BASE64 ? 'cat "$FILE";' : `echo ${shellQuote(part.base64)} | base64 -d;`;
+  });
+  return ['{', ...commands, '} |'];
+}
+
 interface CurlOptions {
   readonly statusOnly?: boolean;
   /** With our User-Agent, which a firewall may go by. */
@@ -72,7 +85,14 @@ export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asT
   const { url, words: target } = curlTarget(place, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } = request.chat === undefined ? plainTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
-  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(requestTimeoutMs.ms / 1000)), ...target];
+  const words = [
+    'curl',
+    '-sS',
+    output,
+    '--max-time',
+    String(Math.ceil((request.step?.timeoutMs ?? requestTimeoutMs.ms) / 1000)),
+    ...target,
+  ];
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
   else if (request.method !== 'GET') words.push('-X', request.method);
@@ -82,9 +102,10 @@ export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asT
   if (request.jar !== undefined) words.push('-b', 'cookies.txt', '-c', 'cookies.txt');
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
   for (const [name, value] of Object.entries(request.headers ?? {})) words.push('-H', shellQuote(`${name}: ${value}`));
+  if (request.rawBody !== undefined) return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(url)].join(' ');
   if (request.body === undefined) return [...words, shellQuote(url)].join(' ');
   const json = shellQuote(JSON.stringify(request.body));
-  words.push('-H', shellQuote('Content-Type: application/json'));
+  if (request.headers?.['content-type'] === undefined) words.push('-H', shellQuote('Content-Type: application/json'));
   if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(url)].join(' ');
   // Filled up with spaces, as it was sent.
   return [`printf '%-${request.bodyBytes}s' ${json} |`, ...words, '-H Expect: --data-binary @-', shellQuote(url)].join(' ');

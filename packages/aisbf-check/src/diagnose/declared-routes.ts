@@ -1,3 +1,4 @@
+import { specOf } from '../specs/spec-of.js';
 import { casesNamed, directChats, failed, isChat, providersOf, text, unique } from './look.js';
 import type { Claim, JudgedCase, RunView } from './rule.js';
 
@@ -6,6 +7,10 @@ export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): bool
   isChat(testCase) ||
   (testCase.cell.check === 'streaming' &&
     ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.streaming === true));
+
+/** True if the run is inconclusive without a result of this test case, whatever warning explains that. */
+export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
+  testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.cell)?.severity === 'error';
 
 /** True if the chat was not sent because a provider that it may reach had failed. */
 export const isSkippedForProvider = (testCase: JudgedCase): boolean =>

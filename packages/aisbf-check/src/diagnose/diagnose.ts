@@ -9,7 +9,7 @@ import type { Attribution } from './attribution.js';
 import { choose } from './choose.js';
 import { claimsAcross } from './claims-across.js';
 import { coverageFindingsOf } from './coverage.js';
-import { testsDeclaredRoute, withSeverityOfRoutes } from './declared-routes.js';
+import { mustHaveResult, withSeverityOfRoutes } from './declared-routes.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
 import { evidenceOf } from './evidence.js';
 import { claimsForExceededLimits } from './exceeded-limits.js';
@@ -30,6 +30,9 @@ import { narrowedTo, selectionFor } from './selection-for.js';
 import { diagnoseShard } from './shard-finding.js';
 import { withPattern } from './shown-patterns.js';
 import { claimsForSkippedRoutes } from './skipped-routes.js';
+import { withExplainedSpecs } from './specs/known-causes.js';
+import { withoutSpecs } from './specs/spec-cases.js';
+import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 import { withTimeouts } from './timeout-facts.js';
 import { applyWaivers } from './waivers.js';
 import { withoutCases } from './without-cases.js';
@@ -108,21 +111,21 @@ function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly C
 }
 
 function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
-  const byRules = claimsByRules(view, rules);
+  const builtIn = withoutSpecs(view);
+  const byRules = claimsByRules(builtIn, rules);
   const all = once(() => {
-    const located = claimsOf(view, attributionsOf(view, explainedBy(byRules)));
-    return withHiddenFailures(
-      view,
-      [...byRules, ...located].map((claim) => withSeverityOfRoutes(view, claim)),
-    );
+    const located = claimsOf(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
+    const ofChecks = [...byRules, ...located].map((claim) => withSeverityOfRoutes(builtIn, claim));
+    const claims = withExplainedSpecs(view, ofChecks);
+    return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
   });
   return { byRules, all };
 }
 
-/** A warning does not fail the run, so it cannot excuse a declared route that has no result. */
+/** A warning does not fail the run, so it cannot excuse a declared route or a spec that has no result. */
 function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return cells;
-  return casesNamed(view, cells).flatMap((testCase) => (testsDeclaredRoute(view, testCase) && odd(testCase) ? [] : testCase.id));
+  return casesNamed(view, cells).flatMap((testCase) => (mustHaveResult(view, testCase) && odd(testCase) ? [] : testCase.id));
 }
 
 /** The fewest checks that lead to a finding again. Undefined where it takes all, or where its rule knows a better way to show it. */
@@ -152,13 +155,17 @@ export function diagnoseFully(
 ): Diagnosis & { readonly causes: readonly Cause[] } {
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
+  const builtIn = withoutSpecs(view);
   // Several findings may try the same selection.
   const narrowed = memoize((selection: Selection) => claimsIn(narrowedTo(view, selection), rules), {
     getCacheKey: (one) => JSON.stringify(one),
   });
   const findings = applyWaivers(
     view.ctx.cluster,
-    [...claims.map((claim) => findingOf(view, withTimeouts(view, withPattern(view, claim)), narrowed)), ...coverageFindingsOf(view)],
+    [
+      ...claims.map((claim) => findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, claim)), narrowed)),
+      ...coverageFindingsOf(view),
+    ],
     now,
     isNarrowed(view.record.started) || gapsIn(view.record).length > 0,
   );
@@ -171,7 +178,7 @@ export function diagnoseFully(
             finding: findings[at],
             cells: claim.explains,
             restsOn: claim.restsOn,
-            ...(isAttributed(claim) && { isCorrelation: true }),
+            ...((isAttributed(claim) || isSpecClaim(claim)) && { isCorrelation: true }),
             ...(findings[at].id === 'requests-fail' && { isGeneral: true }),
           },
         ],

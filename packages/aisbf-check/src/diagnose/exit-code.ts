@@ -3,11 +3,13 @@ import { isUndeclared } from '../checks/core/results.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Allowance, Effect } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import type { Severity } from '../model/test-case.js';
 import { gapsIn, isNarrowed } from '../record/gaps.js';
 import { testsDeclaredRoute } from './declared-routes.js';
 import { casesOf, text } from './look.js';
 import type { JudgedCase, RunView } from './rule.js';
+import { specCases, specOfCase } from './specs/spec-cases.js';
 
 export interface ExitCodeInput {
   readonly view: RunView;
@@ -30,6 +32,8 @@ const checksOfDeclaredRoutes = (view: RunView): readonly string[] =>
     ? view.cells.flatMap((testCase) => (testsDeclaredRoute(view, testCase) ? testCase.cell.check : []))
     : [];
 
+const checkOfSpecs = (view: RunView): readonly string[] => (specCases(view).length > 0 ? [SPECS_CHECK] : []);
+
 /**
  * Ids of the checks that must be evaluated: those that `require:` names, with or without a subject; left out, those with a subject that can
  * pass with what is allowed. Checks that the run was narrowed away from are never required; an id that no check has always is.
@@ -39,7 +43,10 @@ export function requiredChecks(view: RunView, checks: readonly Check[]): readonl
   const selected = selection?.['check'];
   const isSelected = (id: string): boolean => selected === undefined || selected.length === 0 || selected.includes(id);
   const { require } = view.ctx.cluster;
-  const required = require === undefined ? possibleChecks(view, checks) : [...new Set([...require, ...checksOfDeclaredRoutes(view)])];
+  const required =
+    require === undefined
+      ? possibleChecks(view, checks)
+      : [...new Set([...require, ...checksOfDeclaredRoutes(view), ...checkOfSpecs(view)])];
   return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
 }
 
@@ -102,10 +109,16 @@ export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
   return openCases(input).length > 0 || unmetChecks(view, checks).length > 0 ? 2 : 0;
 }
 
-/** A missing declaration excuses a test case unless the file requires its check. A declared route is excused only if another identity calls it. */
+/**
+ * A missing declaration excuses a test case, and a missing permission excuses a spec, unless the file requires the check. A declared route is
+ * excused only if another identity calls it.
+ */
 function isExcused(testCase: JudgedCase, view: RunView): boolean {
   if (text(testCase, 'because') === 'not-a-caller') return true;
   const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
+  const spec = specOfCase(view, testCase);
+  if (spec !== undefined)
+    return spec.skip !== undefined || spec.severity === 'warning' || (text(testCase, 'because') === 'effect-not-allowed' && !isRequired);
   return isUndeclared(testCase.verdict) && !isRequired && !testsDeclaredRoute(view, testCase);
 }
 

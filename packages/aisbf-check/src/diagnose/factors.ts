@@ -1,6 +1,6 @@
 import type { FactorName, Suspect } from '../model/finding.js';
 import type { TestCase } from '../model/test-case.js';
-import { providersOf, servedNode, text } from './look.js';
+import { providersOf, servedNode, text, texts } from './look.js';
 import type { JudgedCase } from './rule.js';
 
 /** Factors that attribution counts over, in the order in which equals are named. */
@@ -9,12 +9,18 @@ export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry',
 const aboutAllEnvironments: readonly string[] = ['declared', 'strays'];
 const withoutLevels: readonly FactorName[] = ['store', 'setting', 'everything'];
 
+/** A later step of a spec may fail on another node than the one where its test began. */
+function onlyFailingNode(testCase: JudgedCase): string | undefined {
+  const [target, another] = texts(testCase, 'failedOn');
+  return another === undefined && target !== 'balancer' ? target : undefined;
+}
+
 /** The levels of a factor that a test case has; several where a rotation may reach several providers, none where it has none. */
 export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
   const one = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
     case 'node':
-      return one(text(testCase, 'faultyNode') ?? servedNode(testCase));
+      return one(text(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servedNode(testCase));
     case 'identity':
       return one(testCase.cell.identity);
     case 'route':
@@ -23,6 +29,8 @@ export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly str
       return one(testCase.cell.entry);
     case 'vantage':
       return one(testCase.cell.vantage);
+    case 'spec':
+      return one(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);
     case 'environment':

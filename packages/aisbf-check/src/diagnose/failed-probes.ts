@@ -4,6 +4,7 @@ import type { Observation } from '../model/observation.js';
 import type { Diagnosis } from './diagnosis.js';
 import { failed, passed } from './look.js';
 import type { JudgedCase, RunView } from './rule.js';
+import { withoutSpecs } from './specs/spec-cases.js';
 
 /** True if a probe got no response, a server error, or a chat response from a provider that is no completion. */
 function isFailedProbe({ question, outcome }: Observation): boolean {
@@ -44,7 +45,9 @@ const isExpectedStatus = ({ ctx }: RunView, route: string | undefined): boolean 
 /** Returns the failed probes that belong to no finding. */
 export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
   if (findings.some(concernsAll)) return [];
-  const failures = [...view.seen.all()].filter((observation) => isFailedProbe(observation) && !isMeantToFail(view, observation));
+  const failures = [...withoutSpecs(view).seen.all()].filter(
+    (observation) => isFailedProbe(observation) && !isMeantToFail(view, observation),
+  );
   if (failures.length === 0) return [];
   const isReported = (testCase: JudgedCase): boolean =>
     failed(testCase) || explained.has(testCase.id) || (passed(testCase) && isExpectedStatus(view, testCase.cell.route));

@@ -165,13 +165,15 @@ export const gateAgain = (view: RunView): string => again(view, 'gate', ...allow
 export interface Selection {
   readonly checks?: readonly string[];
   readonly identity?: string;
+  readonly spec?: string;
 }
 
 /** Diagnoses again, with what this run was allowed. */
-export function diagnoseAgain(view: RunView, { checks, identity }: Selection): string {
+export function diagnoseAgain(view: RunView, { checks, identity, spec }: Selection): string {
   const narrowed = [
     ...(checks === undefined ? [] : ['--check', checks.join(',')]),
     ...(identity === undefined ? [] : ['--identity', quoted(identity)]),
+    ...(spec === undefined ? [] : ['--spec', quoted(spec)]),
   ];
   return again(
     view,

@@ -12,7 +12,14 @@ interface Known {
 }
 
 /** Why a probe was not sent whatever the cluster does: no finding about the cluster is the reason. */
-const OWN_REASONS: readonly unknown[] = ['interrupted', 'budget', 'effect-not-allowed'];
+const OWN_REASONS: readonly unknown[] = [
+  'interrupted',
+  'budget',
+  'effect-not-allowed',
+  'in-production',
+  'endpoint-may-harm',
+  'not-in-response',
+];
 
 const evidenceOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);

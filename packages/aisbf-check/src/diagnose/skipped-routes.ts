@@ -1,7 +1,7 @@
 import { type Exchange, hasResponse } from '../contracts/exchange.js';
 import type { CaseId } from '../model/case-id.js';
 import { destinationName } from '../model/key.js';
-import { isSkippedForProvider, routesOver, testsDeclaredRoute } from './declared-routes.js';
+import { isSkippedForProvider, mustHaveResult, routesOver } from './declared-routes.js';
 import { sentIn } from './expectation.js';
 import { repeatChat } from './failed-request.js';
 import { inTheirWords } from './in-their-words.js';
@@ -11,6 +11,7 @@ import { overProvider } from './over-provider.js';
 import { isCompleted } from './provider-calls.js';
 import { routesGoOn } from './rotations.js';
 import type { Claim, RunView } from './rule.js';
+import { specCases } from './specs/spec-cases.js';
 
 /** A chat that the node rejects before it calls the provider skips no route. */
 function mayHaveHarmed(call: Exchange): boolean {
@@ -25,6 +26,8 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
   const workingNodes = nodesIn(calls.filter(isCompleted));
   const lost = failures.flatMap((failure) => failure.lost ?? []);
   const [first] = failures;
+  const routes = routesOver(view, [provider]);
+  const specs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
   const where =
     nodes.length > 1 && nodes.length === nodesOf(view).length
       ? 'every node'
@@ -33,14 +36,14 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
         : plural(nodes.length, 'node');
   return makeClaim('skipped-routes', {
     finding: { id: 'provider-probe-fails', values: { where } },
-    isHarmless: routesGoOn(view, provider, broken),
+    isHarmless: routesGoOn(view, provider, broken) && specs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id))),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
       `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
       ...(lost.length < failures.length ? [`responses: ${inTheirWords(failures.filter(hasResponse))}`] : []),
       ...(lost.length > 0 ? [`${lost.length} got no response (${unique(lost).join(', ')})`] : []),
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
-      `declared routes that depend on it: ${routesOver(view, [provider]).join(', ')}`,
+      ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],
     next: first && repeatChat(view, first.request),
     explains: overProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
@@ -52,7 +55,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
  * This function makes it a finding.
  */
 export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlySet<CaseId>): readonly Claim[] {
-  const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && testsDeclaredRoute(view, testCase));
+  const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
   if (skipped.length === 0) return [];
   const known = explained();
   const providers = new Set(skipped.filter(({ id }) => !known.has(id)).flatMap(providersOf));

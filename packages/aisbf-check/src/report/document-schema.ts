@@ -12,7 +12,7 @@ const reprieve = z.looseObject({
 });
 
 const suspect = z.looseObject({
-  factor: z.enum(['node', 'identity', 'route', 'provider', 'entry', 'vantage', 'environment', 'store', 'setting', 'everything']),
+  factor: z.enum(['node', 'identity', 'route', 'provider', 'entry', 'vantage', 'environment', 'store', 'setting', 'spec', 'everything']),
   level: z
     .string()
     .describe(

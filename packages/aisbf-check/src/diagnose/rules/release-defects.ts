@@ -1,5 +1,5 @@
+import { quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
-import type { QuirkId } from '../../contracts/quirks.js';
 import { isBlocked } from '../consequences.js';
 import { routesOver } from '../declared-routes.js';
 import { briefly } from '../findings/suspect-names.js';
@@ -17,15 +17,6 @@ const RULE = 'release-defects';
 
 /** Python's error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
-
-/** Only the users' own checks request these paths. */
-const BROKEN_ENDPOINTS: ReadonlyMap<string, QuirkId> = new Map([
-  ['/api/v1/embeddings', 'embeddings-fail'],
-  ['/api/v1/audio/speech', 'embeddings-fail'],
-  ['/api/v1/images/generations', 'embeddings-fail'],
-  ['/api/v1/completions', 'completions-fail'],
-  ['/api/v1/audio/transcriptions', 'transcriptions-fail'],
-]);
 
 /** Returns the type of each provider on which all nodes that list it agree. */
 function providerTypes(view: RunView): ReadonlyMap<string, string> {
@@ -114,7 +105,7 @@ function brokenEndpoints(view: RunView): readonly Claim[] {
   const failures = view.cells.filter(failed).flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
     if (exchange?.request.method !== 'POST' || exchange.http.status !== 500 || exchange.reading.isFromGateway) return [];
-    const quirk = BROKEN_ENDPOINTS.get(exchange.request.path);
+    const quirk = quirkThatBreaks(exchange.request.path);
     return quirk !== undefined && quirks.has(quirk) ? [{ testCase, exchange }] : [];
   });
   // A node that serves the same path shows that the release is not the cause.

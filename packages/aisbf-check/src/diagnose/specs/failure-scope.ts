@@ -1,0 +1,107 @@
+import { intersection } from 'es-toolkit';
+import type { Suspect } from '../../model/finding.js';
+import { isTimeout } from '../../model/lost-connection.js';
+import { failedWith, groupedBy, passed, providersOf, servedNode, text, texts, unique } from '../look.js';
+import { balancerSuspect, nodeSuspect } from '../make-claim.js';
+import type { JudgedCase } from '../rule.js';
+import { failingNodes, isOnUnknownNode } from './spec-cases.js';
+
+/** What the failures of a spec have in common, and its passed tests lack. */
+export interface FailureScope {
+  readonly kind: 'node' | 'answer' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
+  readonly suspects: readonly Suspect[];
+  /** Other components that separate the failures from the passed tests just as well. */
+  readonly rivals?: readonly (readonly Suspect[])[];
+}
+
+/** Failures of one spec. Their scope is undefined if nothing separates them from a passed test. */
+export interface ScopedFailures {
+  readonly failures: readonly JudgedCase[];
+  readonly scope: FailureScope | undefined;
+}
+
+const providerSuspect = (level: string): Suspect => ({ factor: 'provider', level });
+
+/**
+ * A failed step involves the node where its test began and the node where it ran. If one node is in every such pair, it is that node:
+ * either it does not show the changes of the others, or they do not show its own.
+ */
+function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
+  const pairs = failures.flatMap((testCase) => failingNodes(testCase).map((node) => unique([servedNode(testCase) ?? node, node])));
+  const common = pairs.reduce((nodes, pair) => intersection(nodes, pair), pairs[0] ?? []);
+  return common.length === 1 ? common[0] : undefined;
+}
+
+/** Returns the nodes that the failures follow, if the failed step passed on another node. */
+function separatingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
+  const common = nodeInEveryPair(failures);
+  const nodes = common === undefined ? unique(failures.flatMap(failingNodes)) : [common];
+  const passing = [...passes.flatMap(({ cell }) => cell.node ?? []), ...failures.flatMap((testCase) => texts(testCase, 'passedOn'))];
+  const passesElsewhere = passing.some((node) => node !== 'balancer' && !nodes.includes(node));
+  const isElsewhere = failures.some((testCase) => failingNodes(testCase).some((node) => node !== servedNode(testCase)));
+  // With several steps, the test that begins on the faulty node may well pass.
+  const passesThere = isElsewhere
+    ? common === undefined && passing.some((node) => nodes.includes(node))
+    : passing.some((node) => nodes.includes(node));
+  return (passesElsewhere || (isElsewhere && common !== undefined && passes.length > 0)) && !passesThere ? nodes : [];
+}
+
+/** Returns the providers that served the failures, if others served all passed tests. */
+function separatingProviders(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
+  const providerOf = (testCase: JudgedCase): string | undefined => text(testCase, 'servedProvider');
+  if (passes.length === 0 || [...failures, ...passes].some((testCase) => providerOf(testCase) === undefined)) return [];
+  const providers = unique(failures.flatMap((testCase) => providerOf(testCase) ?? []));
+  return passes.some((testCase) => providers.includes(providerOf(testCase) ?? '')) ? [] : providers;
+}
+
+/** A model may answer differently each time, and one request may be late by chance. Neither shows a fault of the infrastructure. */
+const mayVary = (testCase: JudgedCase): boolean => text(testCase, 'meaning') === 'completed' || failedWith(testCase, 'too-slow');
+
+/** Compares the failed and the passed tests of one identity. */
+function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
+  const located = failures.filter((testCase) => !isOnUnknownNode(testCase));
+  const nodes = separatingNodes(located, passes).map(nodeSuspect);
+  const providers = separatingProviders(failures, passes).map(providerSuspect);
+  if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
+  if (nodes.length > 0) return { kind: failures.every(mayVary) ? 'answer' : 'node', suspects: nodes };
+  const isOnlyThroughBalancer =
+    failures.every(({ cell }) => cell.entry === 'balancer') && passes.some(({ cell }) => cell.entry === 'direct');
+  return isOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
+}
+
+const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'];
+
+/** Returns the component that made the error, where every test has one. */
+function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefined {
+  const isProviderError = (testCase: JudgedCase): boolean =>
+    failedWith(testCase, ...PROVIDER_ERRORS) || text(testCase, 'by') === 'upstream';
+  const providers = unique(failures.flatMap(providersOf));
+  if (providers.length > 0 && failures.every(isProviderError)) return { kind: 'provider-error', suspects: providers.map(providerSuspect) };
+  // A time-out may only show that the endpoint is slower than the spec allows.
+  const isCutOff = (testCase: JudgedCase): boolean => {
+    const errorClass = text(testCase, 'class') ?? '';
+    return failedWith(testCase, 'no-answer') && (errorClass === 'connect-timeout' || !isTimeout(errorClass));
+  };
+  const nodes = unique(failures.filter(isCutOff).flatMap(failingNodes));
+  const isAllCutOff = failures.every((testCase) => isCutOff(testCase) || testCase.cell.entry === 'balancer');
+  return nodes.length > 0 && isAllCutOff ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
+}
+
+/**
+ * Groups the failures of a spec by what they follow.
+ * @param tests all tests of the spec
+ */
+export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
+  const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? '';
+  const passes = groupedBy(tests.filter(passed), identityOf);
+  return [...groupedBy(failures, identityOf)].map(([identity, ofIdentity]) => {
+    const followsIdentity = identity !== '' && !passes.has(identity) && passes.size > 0;
+    const byIdentity: FailureScope | undefined = followsIdentity
+      ? { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] }
+      : undefined;
+    return {
+      failures: ofIdentity,
+      scope: scopeAmongTargets(ofIdentity, passes.get(identity) ?? []) ?? scopeOfErrors(ofIdentity) ?? byIdentity,
+    };
+  });
+}

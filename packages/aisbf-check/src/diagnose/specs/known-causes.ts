@@ -1,0 +1,111 @@
+import { oncePer } from '../../model/once.js';
+import { isProviderCode } from '../controls.js';
+import { isSkippedForProvider } from '../declared-routes.js';
+import { takesPart } from '../factors.js';
+import { casesNamed, count, failed, isChat, passed, providersOf, text } from '../look.js';
+import type { Claim, JudgedCase, RunView } from '../rule.js';
+import { casesBySpec, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
+
+/** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */
+const CHECKS_WITHOUT_EFFECT: readonly string[] = ['clock-skew', 'tls'];
+
+/** A claim of the built-in rules, with the failures that it rests on. */
+interface Cause {
+  readonly claim: Claim;
+  readonly failures: readonly JudgedCase[];
+}
+
+const levels = ({ finding }: Claim, factor: string): readonly string[] =>
+  finding.culprits.flatMap((suspect) => (suspect.factor === factor ? suspect.level : []));
+
+/** Returns the providers that a chat went to, as far as the response or the route shows them. */
+function calledProviders(testCase: JudgedCase): readonly string[] {
+  const served = text(testCase, 'servedProvider');
+  return served === undefined ? providersOf(testCase) : [served];
+}
+
+function callsRoute(view: RunView, testCase: JudgedCase, routes: readonly string[]): boolean {
+  const { cluster, contract } = view.ctx;
+  const nameOf = (model: string): string => JSON.stringify(contract.parseModel(model) ?? model);
+  const models = cluster.routes.filter(({ id }) => routes.includes(id)).map(({ model }) => nameOf(model));
+  return specOfCase(view, testCase)?.steps.some(({ action }) => action.kind === 'chat' && models.includes(nameOf(action.model))) === true;
+}
+
+/** Whether the suspects of a claim are on the path of a test. A balancer that does not name the node may have chosen any. */
+function meetsSuspects(view: RunView, testCase: JudgedCase, claim: Claim): boolean {
+  const [nodes, providers, routes] = [levels(claim, 'node'), levels(claim, 'provider'), levels(claim, 'route')];
+  const others = claim.finding.culprits.filter(({ factor }) => ['identity', 'entry', 'vantage'].includes(factor));
+  return (
+    (nodes.length === 0 || involves(testCase, nodes) || isOnUnknownNode(testCase)) &&
+    (providers.length === 0 || calledProviders(testCase).some((provider) => providers.includes(provider))) &&
+    (routes.length === 0 || callsRoute(view, testCase, routes)) &&
+    takesPart(testCase, others)
+  );
+}
+
+const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
+  failed(second) && first.verdict.code === second.verdict.code && count(first, 'line') === count(second, 'line');
+
+/** Whether the failures of a cause have the error of this test. A cause that shows only in chats explains only chats over the same providers. */
+function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
+  if (!hasError(testCase)) return false;
+  if (testCase.verdict.code === 'too-slow')
+    return failures.some(({ verdict }) => ['too-slow', 'slow', 'delayed', 'pauses'].includes(verdict.code));
+  if (levels(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || testCase.verdict.code === 'in-cooldown';
+  const providers = providersOf(testCase);
+  const isComparable = (failure: JudgedCase): boolean =>
+    !isChat(failure) ||
+    providers.some((provider) => providersOf(failure).includes(provider)) ||
+    testCase.verdict.code === failure.verdict.code;
+  return failures.some(
+    (failure) => failure.basis !== undefined && failure.basis.status === testCase.basis?.status && isComparable(failure),
+  );
+}
+
+/** Returns the tests of a spec that a cause explains: they meet its suspects, and the spec does not fail in the same way without them. */
+function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
+  const inside = new Set(tests.filter((testCase) => meetsSuspects(view, testCase, cause.claim)));
+  const outside = tests.filter((testCase) => !inside.has(testCase));
+  const changesResponses = cause.failures.some(({ cell }) => !CHECKS_WITHOUT_EFFECT.includes(cell.check));
+  const passesOutside = changesResponses && outside.some(passed);
+  const explained = [...inside].filter(
+    (testCase) =>
+      failed(testCase) && !outside.some((other) => sameFailure(testCase, other)) && (passesOutside || showsSameError(testCase, cause)),
+  );
+  // A failure behind the balancer is a node's only if that node fails directly too.
+  const isAboutNodes = levels(cause.claim, 'node').length > 0;
+  const direct = explained.filter((testCase) => !isOnUnknownNode(testCase));
+  return isAboutNodes && direct.length === 0 ? [] : explained;
+}
+
+/** Whether an error of the spec is certain: it was skipped, and its route has no provider but the failed ones. */
+const hasNoOtherProvider = (view: RunView, testCase: JudgedCase, failedProviders: readonly string[]): boolean =>
+  specOfCase(view, testCase)?.severity === 'error' && providersOf(testCase).every((provider) => failedProviders.includes(provider));
+
+const skippedSpecs = oncePer((view: RunView) => [...casesBySpec(view).values()].flat().filter(isSkippedForProvider));
+
+function withSkippedSpecs(view: RunView, claim: Claim): Claim {
+  const providers = levels(claim, 'provider');
+  const skipped = providers.length === 0 ? [] : skippedSpecs(view).filter((testCase) => meetsSuspects(view, testCase, claim));
+  const isError = claim.finding.severity === 'warning' && skipped.some((testCase) => hasNoOtherProvider(view, testCase, providers));
+  return {
+    ...claim,
+    finding: isError ? { ...claim.finding, severity: 'error' } : claim.finding,
+    explains: [...claim.explains, ...skipped.map(({ id }) => id)],
+  };
+}
+
+/** Adds to each claim of the built-in rules the tests of specs that it explains. A warning explains no failure, because it fails no run. */
+export function withExplainedSpecs(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  if (casesBySpec(view).size === 0) return claims;
+  const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(failed));
+  const taken = new Set<JudgedCase>();
+  return claims.map((claim) => {
+    const cause = { claim, failures: casesNamed(view, claim.explains).filter(failed) };
+    const tests = claim.finding.severity === 'warning' ? [] : failing.flatMap((ofSpec) => explainedBy(view, cause, ofSpec));
+    const added = tests.filter((testCase) => !taken.has(testCase));
+    for (const testCase of added) taken.add(testCase);
+    const explains = [...claim.explains, ...added.map(({ id }) => id)];
+    return withSkippedSpecs(view, added.length === 0 ? claim : { ...claim, explains, restsOn: claim.restsOn ?? claim.explains });
+  });
+}
