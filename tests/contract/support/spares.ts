@@ -14,6 +14,7 @@ const LIKE = {
   'rests-named': 'gamma',
   'rests-by-stream': 'beta',
   'rests-by-calls': 'gamma',
+  'rests-by-embeddings': 'gamma',
 } as const;
 
 export type Spare = keyof typeof LIKE;

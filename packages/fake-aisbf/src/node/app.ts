@@ -7,6 +7,7 @@ import { RateLimiter } from './rate-limit.js';
 import { chatRoutes } from './routes-chat.js';
 import { dashboardRoutes } from './routes-dashboard.js';
 import { listingRoutes } from './routes-listings.js';
+import { mcpRoutes } from './routes-mcp.js';
 import { mediaRoutes } from './routes-media.js';
 import { NotAuthenticated } from './user-listings.js';
 
@@ -76,6 +77,7 @@ export function makeApp(node: FakeNode): Hono<Env> {
   chatRoutes(app, node);
   mediaRoutes(app, node);
   listingRoutes(app, node);
+  mcpRoutes(app, node);
   dashboardRoutes(app, node);
   fallbacks(app);
   return app;

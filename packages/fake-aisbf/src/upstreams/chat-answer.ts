@@ -38,9 +38,12 @@ export function chatAnswer(state: ProviderState, number: number, request: Comple
     return { text: toldToSay(request.text) ?? `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>` };
   }
   if (state.behaviour.kind === 'same-text') return { text: state.behaviour.text ?? 'Certainly. Here is what you wanted.' };
+  // The checker tells responses apart by such words, so a broad rule must not replace them.
+  const word = toldToSay(request.text);
+  if (word !== undefined) return { text: word };
   const scripted = matchingRules(state.script, { ...request, provider: state.name })
     .map((rule) => scriptedAnswer(rule, request))
     .find((answer) => answer !== undefined);
   const greeting = `hello from ${state.name} n=${number} model=${request.model}`;
-  return scripted ?? forcedCall(request) ?? { text: toldToSay(request.text) ?? greeting };
+  return scripted ?? forcedCall(request) ?? { text: greeting };
 }

@@ -1,0 +1,142 @@
+import { unixNow } from './chat/chat-types.js';
+import { HttpError } from './http-error.js';
+import { type JsonObject, textOf } from './json.js';
+import { modelsOf } from './member-listings.js';
+import type { FakeNode } from './node.js';
+import { asJson } from './provider-dump.js';
+import { autoselectListing } from './rotation-listings.js';
+
+/** The types of a tool's arguments by name. */
+type Arguments = Readonly<Record<string, string>>;
+
+interface Tool {
+  readonly name: string;
+  readonly required?: Arguments;
+  readonly optional?: Arguments;
+  /** Only the paths of users offer it. */
+  readonly isForUsers?: true;
+  /** It is left out for the tools that the fake only lists. */
+  readonly call?: (node: FakeNode, args: JsonObject) => JsonObject | Promise<JsonObject>;
+}
+
+const CHAT = {
+  required: { model: 'string', messages: 'array' },
+  optional: { temperature: 'number', max_tokens: 'integer', stream: 'boolean' },
+};
+const PAGES = { optional: { page: 'integer', limit: 'integer' } };
+const idOf = (kind: string): Arguments => ({ [`${kind}_id`]: 'string' });
+const dataOf = (kind: string): Arguments => ({ ...idOf(kind), [`${kind}_data`]: 'object' });
+
+function rotationsOf({ config }: FakeNode): JsonObject {
+  return Object.fromEntries([...config.rotations].map(([id, { model_name, providers }]) => [id, asJson({ model_name, providers })]));
+}
+
+function autoselectsOf(node: FakeNode): JsonObject {
+  const entries = [...node.config.autoselects].map(([id, { selection_model }]) => {
+    return [id, { ...autoselectListing(node, id), selection_model: selection_model ?? 'internal' }] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** The release leaves out a provider whose models it cannot list, which includes every provider of the type ollama. */
+async function providerModels(node: FakeNode, id: string): Promise<readonly JsonObject[]> {
+  try {
+    return (await modelsOf(node, id)).map((model) => ({ ...model, id: `${id}/${textOf(model['id'])}`, type: 'provider' }));
+  } catch (error) {
+    node.log(`Error listing models for provider ${id}: ${String(error)}`);
+    return [];
+  }
+}
+
+async function listModels(node: FakeNode): Promise<JsonObject> {
+  const { providers, rotations, autoselects } = node.config;
+  const routeModel = (type: string, id: string, model_name: string): JsonObject => {
+    return { id: `${type}/${id}`, object: 'model', created: unixNow(), owned_by: `aisbf-${type}`, type, [`${type}_id`]: id, model_name };
+  };
+  return {
+    models: [
+      ...(await Promise.all([...providers.keys()].map((id) => providerModels(node, id)))).flat(),
+      ...[...rotations].map(([id, { model_name }]) => routeModel('rotation', id, model_name)),
+      ...[...autoselects].map(([id, { model_name, description }]) => ({ ...routeModel('autoselect', id, model_name), description })),
+    ],
+  };
+}
+
+/** The configuration of the route that the arguments name, or undefined if they name none. */
+function namedConfig(kind: 'Rotation' | 'Autoselect', all: JsonObject, args: JsonObject): JsonObject | undefined {
+  const key = `${kind.toLowerCase()}_id`;
+  const id = textOf(args[key]);
+  if (id === '') return undefined;
+  if (!Object.hasOwn(all, id)) throw new HttpError(404, `${kind} '${id}' not found`);
+  return { [key]: id, config: all[id] };
+}
+
+const listRotations = (node: FakeNode): JsonObject => ({ rotations: rotationsOf(node) });
+const listAutoselects = (node: FakeNode): JsonObject => ({ autoselect: autoselectsOf(node) });
+
+/** The release does not tell a user's tools who calls them, so each of them refuses. */
+function userTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}): Tool {
+  const call = (): never => {
+    throw new HttpError(401, 'User authentication required');
+  };
+  return { name, ...args, isForUsers: true, call };
+}
+
+const ROUTE_KINDS = ['autoselect', 'rotation', 'provider'];
+
+/** In the order of the release's listing (docs/internals/aisbf 1.3). */
+const TOOLS: readonly Tool[] = [
+  { name: 'list_models', call: listModels },
+  { name: 'list_rotations', call: listRotations },
+  { name: 'list_autoselect', call: listAutoselects },
+  { name: 'chat_completion', ...CHAT },
+  { name: 'get_wallet_balance' },
+  { name: 'get_wallet_transactions', ...PAGES },
+  userTool('list_user_models'),
+  ...ROUTE_KINDS.toReversed().flatMap((kind) => [
+    userTool(`list_user_${kind}s`),
+    userTool(`get_user_${kind}`, { required: idOf(kind) }),
+    userTool(`set_user_${kind}`, { required: dataOf(kind) }),
+    userTool(`delete_user_${kind}`, { required: idOf(kind) }),
+  ]),
+  { name: 'get_user_wallet_balance', isForUsers: true },
+  { name: 'get_user_wallet_transactions', ...PAGES, isForUsers: true },
+  userTool('user_chat_completion', CHAT),
+  {
+    name: 'get_autoselect_config',
+    optional: idOf('autoselect'),
+    call: (node, args) => namedConfig('Autoselect', autoselectsOf(node), args) ?? listAutoselects(node),
+  },
+  {
+    name: 'get_rotation_config',
+    optional: idOf('rotation'),
+    call: (node, args) => namedConfig('Rotation', rotationsOf(node), args) ?? listRotations(node),
+  },
+  { name: 'get_autoselect_settings', required: idOf('autoselect') },
+  { name: 'get_rotation_settings', required: idOf('rotation') },
+  { name: 'get_providers_config', optional: idOf('provider') },
+  ...ROUTE_KINDS.map((kind) => ({ name: `set_${kind}_config`, required: dataOf(kind) })),
+  { name: 'get_server_config' },
+  { name: 'set_server_config', required: { server_data: 'object' } },
+  { name: 'get_tor_status' },
+  ...ROUTE_KINDS.map((kind) => ({ name: `delete_${kind}_config`, required: idOf(kind) })),
+];
+
+const toolsFor = (isUser: boolean): readonly Tool[] => TOOLS.filter(({ isForUsers }) => isUser || isForUsers === undefined);
+
+/** Names and arguments are those of the release; its descriptions are not. */
+export function listTools(isUser: boolean): readonly JsonObject[] {
+  return toolsFor(isUser).map(({ name, required = {}, optional }) => {
+    const properties = Object.entries({ ...required, ...optional }).map(([key, type]) => [key, { type }] as const);
+    const inputSchema = { type: 'object', properties: Object.fromEntries(properties), required: Object.keys(required) };
+    return { name, description: name.replaceAll('_', ' '), inputSchema };
+  });
+}
+
+/** @throws HttpError where the tool is unknown, refuses, or is one that the fake only lists */
+export async function callTool(node: FakeNode, name: string, args: JsonObject, isUser: boolean): Promise<JsonObject> {
+  const tool = toolsFor(isUser).find((candidate) => candidate.name === name);
+  if (tool === undefined) throw new HttpError(404, `Tool '${name}' not found`);
+  if (tool.call === undefined) throw new HttpError(501, `The fake node lists the tool '${name}' but does not run it`);
+  return tool.call(node, args);
+}
