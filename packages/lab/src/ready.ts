@@ -38,7 +38,7 @@ async function tokenRefusal(node: LabNode, lab: Lab): Promise<string | undefined
     if (accepted.status !== 200) return `the global token of ${global.id} is answered ${accepted.status} ${accepted.text}`;
   }
   const user = lab.spec.identities.find(({ harness }) => harness === true);
-  if (user === undefined || node === lab.staging) return undefined;
+  if (user === undefined || node === lab.staging || lab.spec.authentication === false) return undefined;
   const known = await send(door, { token: tokenOf(lab.secrets, user.id) });
   if (known.status === 403 && known.text.includes('User tokens cannot access')) return undefined;
   return `the token of ${user.id}, a row of MySQL, is answered ${known.status} ${known.text}`;

@@ -6,5 +6,6 @@ export {
   providerReportSchema,
   type UpstreamRequest,
 } from './behaviour.js';
+export { readCompletion } from './prompt.js';
 export { ProviderState } from './provider-state.js';
 export { parseScript, type ScriptRule, scriptSchema } from './script.js';

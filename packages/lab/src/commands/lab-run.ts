@@ -1,11 +1,14 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { runnable } from 'aisbf-check/commands';
+import { scriptSchema } from 'fake-aisbf/upstreams';
 import type { Lab } from '../lab.js';
 import type { EngineName, LabContract, LabOptions, NodeKindName } from '../lab-options.js';
 import { labFrom } from '../reproduce/lab-file.js';
 import { startLab } from '../start-lab.js';
+import { readDataFile } from '../user-files/read-data-file.js';
+import { userLabFor } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { type LabFiles, writeLabFiles } from './lab-files.js';
 
@@ -27,6 +30,10 @@ export interface LabCommandOptions {
   readonly install?: boolean;
   /** A run record, a lab.json, or the folder with it. */
   readonly from?: string;
+  /** The user's cluster file. */
+  readonly cluster?: string;
+  /** A file with rules for the fake providers. */
+  readonly script?: string;
 }
 
 const say = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
@@ -53,9 +60,14 @@ function describe(lab: Lab, files: LabFiles): void {
   say('Ctrl-C ends it.');
 }
 
-async function inside(lab: Lab, options: LabCommandOptions, command: readonly string[], own: readonly string[]): Promise<number> {
-  const files = await writeLabFiles(lab);
-  if (options.writeCluster !== undefined) await writeFile(options.writeCluster, lab.clusterFile, { mode: 0o600 });
+async function inside(
+  files: LabFiles,
+  lab: Lab,
+  options: LabCommandOptions,
+  command: readonly string[],
+  own: readonly string[],
+): Promise<number> {
+  if (options.writeCluster !== undefined) await writeFile(options.writeCluster, await readFile(files.clusterFile), { mode: 0o600 });
   const tool = [process.execPath, process.argv[1] ?? ''];
   if (command.length > 0) return (await runToolOrCommand(command, files.env, own, tool)).exitCode;
   // Before Ctrl-C is offered: who takes the offer at once must not end this process alone.
@@ -92,7 +104,9 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     await installReal({ log: say, ...(options.release === undefined ? {} : { releases: [options.release] }) });
     return 0;
   }
-  const from = options.from === undefined ? {} : await labFrom(options.from);
+  const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, say);
+  const from = userLab?.options ?? (options.from === undefined ? {} : await labFrom(options.from));
+  const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const plan: LabOptions = {
     ...from,
     nodes: options.nodes,
@@ -104,6 +118,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     repair: options.repair ?? false,
     faults: [...(from.faults ?? []), ...options.fault],
     ...(options.variation === undefined ? {} : { variation: options.variation }),
+    script: [...script, ...(from.script ?? [])],
     log: say,
   };
   // While it starts, a signal must not end this process before what was started is ended.
@@ -119,7 +134,11 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   }
   await using lab = first;
   try {
-    return await inside(lab, options, command, own);
+    const files = await writeLabFiles(lab, userLab?.file);
+    if (userLab === undefined && command.length > 0) {
+say(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
+}
+    return await inside(files, lab, options, command, own);
   } catch (error) {
     if (!(error instanceof CommandNotRun)) throw error;
     say(error.message);

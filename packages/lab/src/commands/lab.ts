@@ -43,6 +43,13 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
         'a cluster of the shape of a run record, or of a lab.json that reproduce wrote, with its faults',
       ).conflicts(['nodes', 'contract', 'release']),
     )
+    .addOption(
+      new Option(
+        '--cluster <file>',
+        'a lab with the nodes, identities and routes of your cluster file, in which your specs and own checks run; it needs none of your secrets',
+      ).conflicts(['nodes', 'contract', 'from']),
+    )
+    .option('--script <file>', 'rules for what the fake providers answer: texts, JSON, tool calls, embeddings')
     .option('--write-cluster <file>', "also write the lab's cluster file there")
     .argument(
       '[command...]',

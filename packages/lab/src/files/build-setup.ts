@@ -32,7 +32,7 @@ export function providerJson(provider: SpecProvider): ProviderJson {
     api_key: 'sk-lab-upstream',
     rate_limit: 0,
     default_error_cooldown: 2,
-    models: [{ name: provider.model }],
+    models: [provider.model, ...(provider.otherModels ?? [])].map((name) => ({ name })),
   };
 }
 
@@ -71,11 +71,11 @@ function aisbfJson(spec: LabSpec, node: SpecNode, around: NodeSurroundings): Ais
     classify_privacy: false,
     classify_semantic: false,
     server: { host: around.listen ?? '127.0.0.1', port: around.port, protocol: 'http' },
-    auth: { enabled: true, tokens: around.globalTokens },
+    auth: { enabled: spec.authentication ?? true, tokens: around.globalTokens },
     mcp: { enabled: false, autoselect_tokens: [], fullconfig_tokens: [] },
     dashboard: {
       enabled: true,
-      username: DASHBOARD_ACCOUNT,
+      username: spec.dashboardUsername ?? DASHBOARD_ACCOUNT,
       password: createHash('sha256').update(around.dashboardPassword).digest('hex'),
     },
     cache: { type: 'redis', sqlite_path: `${around.folder}/cache.db`, ...redis, redis_key_prefix: environment.cachePrefix },

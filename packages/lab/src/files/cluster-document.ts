@@ -98,8 +98,11 @@ function tokenVariable(identity: SpecIdentity): string {
   return variable('TOKEN', identity.name);
 }
 
+/** The `${NAME}` that stands for the identity's token in a cluster file. */
+export const tokenReference = (identity: SpecIdentity): string => `\${${tokenVariable(identity)}}`;
+
 function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
-  const token = `\${${tokenVariable(identity)}}`;
+  const token = tokenReference(identity);
   if (identity.username === undefined) return { id: identity.name, kind: 'global', token };
   return {
     id: identity.name,
@@ -124,12 +127,13 @@ const userAccount = (identity: SpecIdentity): ClusterAccount => ({
 
 const isHarness = ({ harness }: SpecIdentity): boolean => harness === true;
 
-const dashboardAccount: ClusterAccount = {
+/** The dashboard's account in the nodes' own files. */
+export const nodeAccount = (spec: LabSpec): ClusterAccount => ({
   id: DASHBOARD_ACCOUNT,
   kind: 'dashboard',
-  username: DASHBOARD_ACCOUNT,
+  username: spec.dashboardUsername ?? DASHBOARD_ACCOUNT,
   password: `\${AISBF_DASHBOARD_PASSWORD}`,
-};
+});
 
 function inOrder<T extends { readonly id: string }>(items: readonly T[], order: readonly string[] | undefined): readonly T[] {
   if (order === undefined) return items;
@@ -161,7 +165,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     nodes: inOrder(spec.nodes, spec.order?.nodes).map((node) => ({ id: node.name, url: url(node.id), mysqlHost: node.host })),
     identities: [
       ...inOrder(spec.identities, spec.order?.identities).map(clusterIdentity),
-      dashboardAccount,
+      nodeAccount(spec),
       ...spec.identities.filter(isHarness).map(userAccount),
     ],
     mysql: { url: `\${AISBF_MYSQL_URL}`, writeUrl: `\${AISBF_MYSQL_WRITE_URL}`, nodesAccount: `\${AISBF_MYSQL_NODES_URL}` },

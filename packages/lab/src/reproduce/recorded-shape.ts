@@ -24,13 +24,13 @@ type Target = NonNullable<ReturnType<Contract['parseModel']>>;
 type TargetOf = (route: Route) => Target;
 
 const targetsBy =
-  ({ parseModel }: Contract): TargetOf =>
+  (parseModel: Contract['parseModel']): TargetOf =>
   ({ model }) =>
     parseModel(model) ?? { kind: 'provider', id: model, model: MODEL };
 
 /** The lab has two types, by which nodes speak to a provider. */
-function providerOf(id: string, type: string | undefined, model: string): SpecProvider {
-  const host = `${id}.internal`;
+export function providerOf(id: string, type: string | undefined, model: string): SpecProvider {
+  const host = `${id.toLowerCase().replaceAll(/[^\w.-]/g, '-')}.internal`;
   return type === undefined || type === 'ollama'
     ? { id, type: 'ollama', host, endpoint: `http://${host}`, model }
     : { id, type: 'kilo', host, endpoint: `http://${host}/v1`, model };
@@ -142,20 +142,25 @@ const listed = (what: string, ids: readonly string[], ending: string): readonly 
 
 /** Works out from a judged run what cluster it is of: no address and no secret of it is needed. */
 export function recordedShape(view: RunView): RecordedShape {
-  const { record } = view;
-  const { cluster } = record.started;
-  const contract = (record.decided?.contract ?? cluster.contract) === 'playbook' ? 'playbook' : 'aisbf-0.99';
-  const said = record.decided?.release ?? cluster.release;
+  const { started, decided } = view.record;
+  const detected = decided === undefined ? {} : { contract: view.ctx.contract.id, release: decided.release };
+  const cluster = { ...started.cluster, ...detected, identities: withTestUser(view) };
+  return clusterShape(cluster, recordedListings(view), view.ctx.contract.parseModel);
+}
+
+/** The lab for a cluster whose nodes list these providers, rotations and autoselects. */
+export function clusterShape(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
+  const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
+  const said = cluster.release;
   const release = said !== undefined && releaseLike(said, RELEASES) !== undefined ? said : DEFAULT_RELEASE;
   const nodes = cluster.nodes.filter(({ drain }) => drain === undefined);
   const usual = labSpec({ nodes: Math.max(1, nodes.length), contract, release });
-  const listings = recordedListings(view);
-  const targetOf = targetsBy(view.ctx.contract);
+  const targetOf = targetsBy(parseModel);
   const providers = providersOf(cluster, targetOf, listings);
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
   const [selector = providerOf('alpha', undefined, MODEL)] = providers;
   const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
-  const identities = withTestUser(view).map((identity) => identityOf(identity, cluster.routes, targetOf));
+  const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
   const [made, left] = [true, false].map((wanted) =>
     cluster.routes.filter((route) => canBeMade(route, targetOf(route), identities) === wanted),
   );

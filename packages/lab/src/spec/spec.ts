@@ -32,6 +32,8 @@ export interface SpecProvider {
   readonly host: string;
   readonly endpoint: string;
   readonly model: string;
+  /** Further models that the nodes list for it. */
+  readonly otherModels?: readonly string[];
 }
 
 export interface SpecMember {
@@ -96,6 +98,10 @@ export interface LabSpec {
   readonly maxResponseTtl: number;
   /** Milliseconds that the cluster file allows a route's answer. */
   readonly maxLatencyMs: number;
+  /** The name of the dashboard's account in the nodes' own files; default `dashboard`. */
+  readonly dashboardUsername?: string;
+  /** False: the nodes demand no token. */
+  readonly authentication?: false;
   /** Order of the cluster file's lists, by canonical id; left out: as above. */
   readonly order?: { readonly nodes: readonly string[]; readonly identities: readonly string[]; readonly routes: readonly string[] };
 }

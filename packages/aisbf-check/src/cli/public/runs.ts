@@ -6,6 +6,8 @@ export { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-fi
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../../cluster-file/configuration-file.js';
 export { readConfigurationText, readTokenText } from '../../cluster-file/read-text.js';
 export { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
+export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../../cluster-file/without-secrets.js';
+export { parseModel } from '../../contracts/model-grammar.js';
 export { checksThatShow } from '../../diagnose/diagnose.js';
 export { titleForAll, titleValues } from '../../diagnose/findings/title-for-all.js';
 export { locate } from '../../diagnose/locate/locate.js';

@@ -1,0 +1,67 @@
+import type { Spec } from '../model/spec.js';
+import type { Cluster } from './cluster.js';
+import { ClusterFileError, parseCluster } from './load.js';
+import { readConfigurationText, whyUnreadable } from './read-text.js';
+import { readYaml } from './yaml-source.js';
+
+const STORE_SCHEMES: Readonly<Record<string, string>> = { mysql: 'mysql', redis: 'redis' };
+const ADDRESS_KEYS = new Set(['nodes', 'url', 'writeUrl', 'nodesAccount', 'proxy']);
+const PLACEHOLDER = 'placeholder';
+
+/** A value that is valid where the variable stands: a whole address, its scheme, its port, or any other text. */
+function placeholderAt(keys: readonly string[], before: string, after: string): string {
+  if (!ADDRESS_KEYS.has(keys.at(-1) ?? '')) return PLACEHOLDER;
+  const scheme = STORE_SCHEMES[keys[0] ?? ''] ?? 'http';
+  if (before === '') return after.startsWith('://') ? scheme : `${scheme}://${PLACEHOLDER}.invalid`;
+  return before.endsWith(':') ? '1' : PLACEHOLDER;
+}
+
+function placeholdersIn(value: unknown, keys: readonly string[] = []): readonly (readonly [name: string, value: string])[] {
+  if (Array.isArray(value)) return value.flatMap((item) => placeholdersIn(item, keys));
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([key, item]) => placeholdersIn(item, [...keys, key]));
+  // The variables of `notify` may be unset, and specs have none.
+  if (typeof value !== 'string' || keys[0] === 'notify' || keys[0] === 'specs') return [];
+  return [...value.matchAll(/\$\{(\w+)\}/g)].map(({ 0: reference, 1: name = '', index }) => [
+    name,
+    placeholderAt(keys, value.slice(0, index), value.slice(index + reference.length)),
+  ]);
+}
+
+const readText = (path: string): Promise<string> =>
+  readConfigurationText(path).catch((cause: unknown) => {
+    throw new ClusterFileError(path, [], {
+      cause,
+      summary: `Failed to read ${path}: ${whyUnreadable(cause)}. Please name a readable file.`,
+    });
+  });
+
+/**
+ * Loads what the `specs` key of any YAML file names, for a cluster that is already loaded. Paths start from that file's folder.
+ * @throws {ClusterFileError} with the mistakes of all spec files
+ */
+export async function loadSpecsNamedIn(path: string, cluster: Cluster): Promise<readonly Spec[]> {
+  const { loadSpecs } = await import('../specs/file/load-specs.js');
+  return loadSpecs(path, readYaml(await readText(path)), cluster, undefined);
+}
+
+export interface ClusterWithoutSecrets {
+  /** Its secrets, and the addresses that come from variables, are placeholders. Nothing may be sent to it. */
+  readonly cluster: Cluster;
+  /** The file as YAML gives it. */
+  readonly written: unknown;
+  /** The environment variables that hold its addresses and secrets. */
+  readonly variables: readonly string[];
+}
+
+/**
+ * Reads and checks a cluster file and its specs, without reading a variable or a token file.
+ * @throws {ClusterFileError} with the mistakes of the file, or of its specs
+ */
+export async function loadClusterWithoutSecrets(path: string): Promise<ClusterWithoutSecrets> {
+  const text = await readText(path);
+  const written = readYaml(text).value;
+  const env = Object.fromEntries(placeholdersIn(written));
+  const cluster = parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER });
+  return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster) }, written, variables: Object.keys(env) };
+}

@@ -1,0 +1,15 @@
+import { parseConfiguration, readConfigurationText, readTokenText } from 'aisbf-check/runs';
+import type { z } from 'zod';
+import { LabUsageError } from '../errors.js';
+
+/**
+ * Reads a YAML or JSON file as tolerantly as a cluster file.
+ * @param name what the file is called in messages
+ * @throws with every mistake of the file, by line and column
+ */
+export async function readDataFile<T>(path: string, name: string, schema: z.ZodType<T>): Promise<T> {
+  const text = await readConfigurationText(path).catch((cause: unknown) => {
+    throw new LabUsageError(`Failed to read the ${name} ${path}: it is missing or unreadable. Please check its path.`, { cause });
+  });
+  return parseConfiguration(text, { path, name, page: 'lab', schema: () => schema, env: {}, readFile: readTokenText });
+}

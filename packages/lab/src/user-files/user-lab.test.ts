@@ -1,0 +1,73 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import { expect, test } from 'vitest';
+import { planLabFor } from './user-lab.js';
+
+const CLUSTER = `
+entry: { url: "\${SCHEME}://lb.invalid" }
+nodes: ["\${NODE}", { id: second, url: "http://\${HOST}:\${PORT}", drain: { reason: repair, expires: 2099-01-01 } }]
+identities:
+  - { id: shop, username: shop-app, token: { file: missing.txt } }
+  - { username: bob, token: "\${BOB}" }
+  - { id: root, kind: dashboard, username: admin, password: "\${ROOT}" }
+mysql: { url: "mysql://reader:\${PASSWORD}@db.invalid/aisbf" }
+redis: { url: "\${REDIS}", cachePrefix: "shop:" }
+routes: [rotation:public]
+specs:
+  - name: order
+    as: shop
+    chat: { model: "autoselect:support", prompt: "Where is order {{unique}}?" }
+    expect: { servedBy: [own, partner], toolCall: { name: get_order, arguments: { id: 4711 } } }
+  - { name: private, as: shop, chat: { model: "autoselect:support", prompt: Where }, expect: { servedBy: [partner], content: here } }
+  - { name: refused, as: bob, chat: { model: "rotation:absent", prompt: Hi }, expect: { refused: true } }
+  - name: embeddings
+    as: bob
+    request: POST /api/u/bob/embeddings
+    json: { model: own/embed, input: hello }
+    expect: { json: { "length(data[0].embedding)": 1536 } }
+`;
+
+async function load(text: string) {
+  const folder = await mkdtemp(join(tmpdir(), 'user-lab-'));
+  try {
+    await writeFile(join(folder, 'cluster.yaml'), text);
+    return await loadClusterWithoutSecrets(join(folder, 'cluster.yaml'));
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+test('a cluster file loads without its variables and token files, and its mistakes keep their position', async () => {
+  expect((await load(CLUSTER)).variables).toEqual(['SCHEME', 'NODE', 'HOST', 'PORT', 'BOB', 'ROOT', 'PASSWORD', 'REDIS']);
+  await expect(load(CLUSTER.replace('cachePrefix', 'cachePrefx'))).rejects.toMatchObject({ problems: [{ line: 9, column: 27 }] });
+});
+
+test('the lab has the declared nodes and users, and the models that specs expect to work', async () => {
+  const { shape } = planLabFor((await load(CLUSTER)).cluster).options;
+  expect(shape?.spec).toMatchObject({
+    nodes: [{ id: 'node-1' }, { id: 'second' }],
+    identities: [
+      { id: 'shop', username: 'shop-app', role: 'admin' },
+      { id: 'bob', role: 'user' },
+    ],
+    dashboardUsername: 'admin',
+    environments: { production: { cachePrefix: 'shop:' } },
+    routes: [{ id: 'public' }],
+    providers: [
+      { id: 'own', type: 'kilo', model: 'embed' },
+      { id: 'partner', type: 'kilo' },
+    ],
+    rotations: [{ id: 'support-choice', members: [{ provider: 'partner' }] }, { id: 'public' }],
+    autoselects: [{ id: 'support', choices: ['support-choice'], selectionModel: 'partner/chat-model' }],
+  });
+});
+
+test('the providers give the answers that specs expect, the longest prompt first', async () => {
+  expect(planLabFor((await load(CLUSTER)).cluster).options.script).toEqual([
+    { when: { contains: 'Where is order' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
+    { when: { contains: 'Where' }, text: 'here' },
+    { when: { provider: 'own', model: 'embed', contains: '' }, embedding: { size: 1536 } },
+  ]);
+});
