@@ -150,6 +150,7 @@ const LAB_ENTRIES = [
   'index',
   'commands/index',
   'reproduce/index',
+  'scenarios/index',
   'process/warden-main',
   'by-hand/prepare',
   'by-hand/providers',

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Document } from '../../packages/aisbf-check/src/report/document.js';
-import type { RunChecksResult } from '../../packages/aisbf-check/src/run/run-checks.js';
+import type { RunChecksOptions, RunChecksResult } from '../../packages/aisbf-check/src/run/run-checks.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { runAndReplay } from '../support/live-and-replay.js';
 import { observedBriefly } from '../support/observed-briefly.js';
@@ -16,9 +16,15 @@ export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
 /** After so many the last one counts, whatever it says. */
 export const MAX_RUNS = 3;
 
+/** Runs checks, and once more where this machine was too busy to tell. The record has to give the results that the run had. */
+export async function runUntilNotBusy(options: RunChecksOptions): Promise<RunChecksResult> {
+  let result = await runAndReplay(options);
+  for (let runs = 1; runs < MAX_RUNS && wasTooBusy(result); runs += 1) result = await runAndReplay(options);
+  return result;
+}
+
 /**
- * Runs every check against a lab as a person would: by its cluster file and environment, nothing else. Once more where this machine was too
- * busy to tell. The record has to give the results that the run had.
+ * Runs every check against a lab as a person would: by its cluster file and environment, nothing else.
  *
  * @param record where to keep the run record; left out: nowhere
  */
@@ -27,10 +33,7 @@ export async function runOnLab(lab: Pick<Lab, 'clusterFile' | 'env'>, record?: s
   try {
     const file = join(folder, 'cluster.yaml');
     await writeFile(file, lab.clusterFile);
-    const options = { cluster: file, env: lab.env, record };
-    let result = await runAndReplay(options);
-    for (let runs = 1; runs < MAX_RUNS && wasTooBusy(result); runs += 1) result = await runAndReplay(options);
-    return result;
+    return await runUntilNotBusy({ cluster: file, env: lab.env, record });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

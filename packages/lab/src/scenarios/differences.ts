@@ -1,0 +1,64 @@
+import type { Finding, JudgedCase } from 'aisbf-check';
+import type { Scenario } from './scenario-file.js';
+
+/** The result of one spec on one target. */
+export interface SpecResult {
+  readonly spec: string;
+  /** A node's id, `balancer` or `cluster`. */
+  readonly on: string;
+  readonly status: JudgedCase['verdict']['status'] | 'skipped-by-spec';
+  readonly reason: string;
+}
+
+export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult[] {
+  return cases
+    .filter(({ cell }) => cell.check === 'specs')
+    .map(({ cell, verdict: { status, code, reason } }) => ({
+      spec: cell.part ?? '',
+      on: cell.node ?? cell.entry ?? 'cluster',
+      status: code === 'skipped-by-spec' ? code : status,
+      reason,
+    }));
+}
+
+const describeResult = ({ spec, on, status, reason }: SpecResult): string => `"${spec}" on ${on} is ${status}: ${reason}`;
+
+/** Without the fault every spec must pass, or its failure proves nothing. */
+export function healthyDifferences(results: readonly SpecResult[]): readonly string[] {
+  const notPassed = results.filter(({ status }) => status !== 'pass' && status !== 'skipped-by-spec');
+  return notPassed.map((result) => `expected a pass, but ${describeResult(result)}`);
+}
+
+/** The specs must fail where the scenario says, and nowhere else. */
+export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: readonly SpecResult[]): readonly string[] {
+  const expected = fails.flatMap(({ spec, on, because }) => on.map((target) => ({ spec, on: target, because })));
+  const isSame = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) => left.spec === right.spec && left.on === right.on;
+  const missing = expected.flatMap((failure) => {
+    const found = results.filter((result) => isSame(result, failure));
+    if (found.some(({ status, reason }) => status === 'fail' && reason.includes(failure.because))) return [];
+    const seen = found.length === 0 ? `"${failure.spec}" does not run on ${failure.on}` : found.map(describeResult).join('; ');
+    return [`expected a failure${failure.because === '' ? '' : ` with "${failure.because}"`}, but ${seen}`];
+  });
+  const unexpected = results.filter((result) => result.status === 'fail' && !expected.some((failure) => isSame(result, failure)));
+  return [...missing, ...unexpected.map((result) => `expected no failure, but ${describeResult(result)}`)];
+}
+
+type ComparedFinding = Pick<Finding, 'id' | 'symptom' | 'layer' | 'fix' | 'culprits'>;
+
+const FINDING_KEYS = ['id', 'symptom', 'layer', 'fix'] as const;
+
+/** The diagnosis must have the scenario's finding, and no other. */
+export function findingDifferences(expected: Scenario['finding'], findings: readonly ComparedFinding[]): readonly string[] {
+  const [found] = findings;
+  if (found === undefined || findings.length > 1) {
+    return [`expected one finding, but got ${findings.map(({ id }) => id).join(', ') || 'none'}`];
+  }
+  const listed = (suspects: readonly string[]): string => `[${suspects.toSorted().join(', ')}]`;
+  const suspects = found.culprits.map(({ factor, level }) => `${factor} ${level}`);
+  return [
+    ...FINDING_KEYS.map((key) => ({ key, wanted: expected[key], actual: found[key] })),
+    { key: 'suspects', wanted: listed(expected.suspects), actual: listed(suspects) },
+  ]
+    .filter(({ wanted, actual }) => wanted !== undefined && wanted !== actual)
+    .map(({ key, wanted, actual }) => `expected the finding's ${key} to be ${wanted}, but got ${actual}`);
+}

@@ -1,0 +1,45 @@
+import { scriptSchema } from 'fake-aisbf/upstreams';
+import { z } from 'zod';
+import { MAX_NODES } from '../spec/lab-spec.js';
+import { readDataFile } from '../user-files/read-data-file.js';
+
+const oneOrMore = z.union([z.string().transform((name) => [name]), z.array(z.string()).min(1)]);
+
+const scenarioSchema = z.strictObject({
+  name: z.string(),
+  /** The lab's own cluster, or the path of a cluster file. */
+  cluster: z.union([z.string(), z.strictObject({ nodes: z.int().min(1).max(MAX_NODES) })]).default({ nodes: 3 }),
+  script: scriptSchema.default([]),
+  /** The checker reads and checks this key. */
+  specs: z.array(z.unknown()).default([]),
+  /** `ID[:TARGET]`. Each of several faults is tried alone. */
+  fault: oneOrMore,
+  /** Chats that the neighbouring environment gets before each run. */
+  stagingChats: z.array(z.looseObject({ model: z.string(), messages: z.array(z.json()) })).default([]),
+  observeMs: z.int().min(0).default(0),
+  fails: z.array(
+    z.strictObject({
+      spec: z.string(),
+      /** Node ids or `balancer`. A spec that has only store steps fails on `cluster`. */
+      on: oneOrMore,
+      /** A part of the failure's message. */
+      because: z.string().default(''),
+    }),
+  ),
+  finding: z.strictObject({
+    id: z.string().optional(),
+    symptom: z.string().optional(),
+    layer: z.string().optional(),
+    fix: z.string().optional(),
+    /** Each reads `FACTOR LEVEL`, such as `node aisbf-2`. */
+    suspects: z.array(z.string()),
+  }),
+  exitCode: z.int().default(1),
+});
+
+export type Scenario = z.infer<typeof scenarioSchema> & { readonly path: string };
+
+/** @throws with every mistake of the file, by line and column */
+export async function readScenario(path: string): Promise<Scenario> {
+  return { ...(await readDataFile(path, 'scenario', scenarioSchema)), path };
+}

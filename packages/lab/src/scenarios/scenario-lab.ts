@@ -1,0 +1,49 @@
+import { writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 'aisbf-check';
+import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
+import type { Lab } from '../lab.js';
+import type { LabOptions } from '../lab-options.js';
+import { type UserFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import { planLabFor } from '../user-files/user-lab.js';
+import type { Scenario } from './scenario-file.js';
+
+/** The lab that a scenario needs. */
+export interface ScenarioLab {
+  readonly options: LabOptions;
+  readonly userFile?: UserFile;
+}
+
+/** The cluster with the scenario's specs, or with those of its cluster file if the scenario has none. */
+async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): Promise<Cluster> {
+  return specs.length === 0 ? cluster : { ...cluster, specs: await loadSpecsNamedIn(path, cluster) };
+}
+
+/** @throws where the scenario's cluster file or its specs have mistakes */
+export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> {
+  if (typeof scenario.cluster !== 'string') return { options: scenario.cluster };
+  const path = resolve(dirname(scenario.path), scenario.cluster);
+  const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
+  return { options: planLabFor(await withScenarioSpecs(userFile.cluster, scenario)).options, userFile };
+}
+
+async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promise<string> {
+  if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
+  const file = join(lab.warden.dir, 'scenario.yaml');
+  await writeFile(file, lab.clusterFile, { mode: 0o600 });
+  return file;
+}
+
+/** What a run in the lab is about. It is loaded for each run, because a fault may change the lab's cluster file. */
+export async function loadSubject(
+  lab: Lab,
+  scenario: Scenario,
+  { userFile }: ScenarioLab,
+): Promise<{ readonly cluster: Cluster; readonly checks: readonly Check[] }> {
+  const file = await writeClusterFile(lab, userFile);
+  const cluster = await withScenarioSpecs(await loadCluster(file, lab.env), scenario);
+  return {
+    cluster: { ...cluster, limits: { ...cluster.limits, observeMs: scenario.observeMs } },
+    checks: [...allChecks, ...(await loadOwnChecks(file))],
+  };
+}

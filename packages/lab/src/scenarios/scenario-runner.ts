@@ -1,0 +1,125 @@
+import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
+import { findFault } from '../faults/find-fault.js';
+import { forgetKeys } from '../faults/forget-keys.js';
+import { withFaults } from '../faults/with-faults.js';
+import { tokenOf } from '../files/secrets.js';
+import type { Lab } from '../lab.js';
+import type { LabOptions } from '../lab-options.js';
+import { send } from '../send.js';
+import { specFor, startLab } from '../start-lab.js';
+import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
+import { readScenario, type Scenario } from './scenario-file.js';
+import { loadSubject, planScenarioLab, type ScenarioLab } from './scenario-lab.js';
+
+export interface ScenarioOptions extends Pick<LabOptions, 'engine' | 'containers' | 'nodeKind' | 'repair' | 'log'> {
+  /** Makes each run. Default: `runChecks` of aisbf-check. */
+  readonly runChecks?: (options: RunChecksOptions) => Promise<RunChecksResult>;
+}
+
+/** Assertions of your own. They are called before each run: in the healthy lab, and with each fault. */
+export type LabAssertions = (lab: Lab, fault: string | undefined) => Promise<void>;
+
+function demandNoDifferences({ path }: Scenario, state: string, differences: readonly string[]): void {
+  if (differences.length === 0) return;
+  const lines = differences.map((difference) => `\n  ${difference}`).join('');
+  throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
+}
+
+/** A response that an earlier run cached would hide the fault. */
+async function clearResponseCaches(lab: Lab): Promise<void> {
+  for (const { responsePrefix } of Object.values(lab.spec.environments)) await forgetKeys(lab, responsePrefix);
+}
+
+async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
+  const token = tokenOf(lab.secrets, lab.spec.stagingIdentity.id);
+  for (const json of stagingChats) {
+    const { status, text } = await send(`${lab.staging.url}/api/v1/chat/completions`, { token, json });
+    if (status !== 200)
+      throw new Error(`Failed to send a chat of ${path} to staging: it returned ${status} ${text}. Please correct stagingChats.`);
+  }
+}
+
+/** Runs scenarios one after the other. Consecutive scenarios with the same cluster share a lab. */
+export class ScenarioRunner implements AsyncDisposable {
+  readonly #options: ScenarioOptions;
+  #current: { readonly key: string; readonly lab: Lab } | undefined;
+
+  constructor(options: ScenarioOptions = {}) {
+    this.#options = options;
+  }
+
+  /**
+   * Shows that the scenario's specs pass in a healthy lab, and that each of its faults gives its failures and its finding.
+   * @param source a scenario, or the path of its file
+   * @throws with every difference from what the scenario expects
+   */
+  async run(source: Scenario | string, assertions?: LabAssertions): Promise<void> {
+    const scenario = typeof source === 'string' ? await readScenario(source) : source;
+    const plan = await planScenarioLab(scenario);
+    // A misspelt fault is reported before a lab starts.
+    for (const name of scenario.fault) findFault(name, specFor(plan.options));
+    const lab = await this.#labFor(plan.options);
+    try {
+      await this.#runIn(lab, scenario, plan, assertions);
+    } catch (error) {
+      // The lab may be left broken, which must not fail the next scenario too.
+      await this.stop();
+      throw error;
+    }
+  }
+
+  /** Ends the lab. */
+  async stop(): Promise<void> {
+    const lab = this.#current?.lab;
+    this.#current = undefined;
+    await lab?.stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  async #labFor({ script: _script, ...cluster }: LabOptions): Promise<Lab> {
+    const key = JSON.stringify(cluster);
+    if (this.#current?.key !== key) {
+      await this.stop();
+      const { runChecks: _runChecks, ...options } = this.#options;
+      this.#current = { key, lab: await startLab({ ...cluster, ...options }) };
+    }
+    return this.#current.lab;
+  }
+
+  async #runIn(lab: Lab, scenario: Scenario, plan: ScenarioLab, assertions: LabAssertions | undefined): Promise<void> {
+    const check = async (fault: string | undefined): Promise<RunChecksResult> => {
+      await clearResponseCaches(lab);
+      await assertions?.(lab, fault);
+      await sendStagingChats(lab, scenario);
+      const { cluster, checks } = await loadSubject(lab, scenario, plan);
+      const selected = fault === undefined ? checks.filter(({ id }) => id === 'specs') : checks;
+      return (this.#options.runChecks ?? runChecks)({ cluster, checks: selected, env: lab.env });
+    };
+
+    await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
+    const healthy = await check(undefined);
+    demandNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf(healthy.view.cells)));
+
+    for (const name of scenario.fault) {
+      const { fault, place } = findFault(name, lab.spec);
+      const { view, document } = await withFaults([fault.on(lab, place)], () => check(name), { provesAbsence: false });
+      demandNoDifferences(scenario, `with ${name}`, [
+        ...failureDifferences(scenario, specResultsOf(view.cells)),
+        ...findingDifferences(scenario.finding, document.findings),
+        ...(document.exitCode === scenario.exitCode ? [] : [`expected the exit code ${scenario.exitCode}, but got ${document.exitCode}`]),
+      ]);
+    }
+  }
+}
+
+/**
+ * Runs one scenario file in a lab of its own.
+ * @throws with every difference from what the scenario expects
+ */
+export async function runScenario(path: string, options?: ScenarioOptions): Promise<void> {
+  await using runner = new ScenarioRunner(options);
+  await runner.run(path);
+}
