@@ -44,9 +44,9 @@ export async function userLabFor(
   const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release });
   say(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
   say(`Made up: ${['the providers', ...madeUp].join('; ')}.`);
-  const answers = options.script?.length ?? 0;
-  if (answers > 0) {
-    say(`The fake providers give ${plural(answers, 'answer')} taken from your expectations: a pass says nothing about your models.`);
+  const responses = options.script?.length ?? 0;
+  if (responses > 0) {
+    say(`The fake providers give ${plural(responses, 'response')} taken from your expectations: a pass says nothing about your models.`);
   }
   return { file, options };
 }

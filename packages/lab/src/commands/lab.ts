@@ -49,7 +49,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
         'a lab with the nodes, identities and routes of your cluster file, in which your specs and own checks run; it needs none of your secrets',
       ).conflicts(['nodes', 'contract', 'from']),
     )
-    .option('--script <file>', 'rules for what the fake providers answer: texts, JSON, tool calls, embeddings')
+    .option('--script <file>', 'rules for what the fake providers return: texts, JSON, tool calls, embeddings')
     .option('--write-cluster <file>', "also write the lab's cluster file there")
     .argument(
       '[command...]',
