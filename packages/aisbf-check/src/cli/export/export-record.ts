@@ -4,13 +4,15 @@ import { allChecks } from '../../checks/registry.js';
 import { contractOf } from '../../contracts/registry.js';
 import { judgeRecord } from '../../diagnose/judge.js';
 import type { RunView } from '../../diagnose/rule.js';
+import { SPECS_CHECK } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
 import { REMARK } from '../../record/json-values.js';
 import { recordOf } from '../../record/reader.js';
 import { renderShort } from '../../report/short.js';
 import { type Assessment, assess } from '../../run/assess.js';
-import { filteredRecord } from './filtered-record.js';
+import { filteredEvents, filterFor } from './filtered-record.js';
 import { mapTexts } from './map-texts.js';
+import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 
 /** A run record for others to read. */
@@ -27,12 +29,13 @@ export interface Export {
 
 const findingsOf = ({ document }: Assessment): unknown => document.findings.map(({ id, culprits }) => ({ id, culprits }));
 
-/** Results that the filtered responses do not give any more, and those of checks that only the exporter has. */
-function resultsToKeep(whole: Assessment, filtered: RunView, filter: WordFilter): readonly unknown[] {
+/** Results that the filtered responses do not give any more, those of specs, and those of checks that only the exporter has. */
+function resultsToKeep(whole: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const known = new Set(allChecks.map(({ id }) => id));
-  return whole.view.cells.flatMap(({ id, cell, verdict }, at) => {
+  return whole.cells.flatMap(({ id, cell, verdict }, at) => {
     const now = filtered.cells[at]?.verdict;
-    if (known.has(cell.check) && now?.status === verdict.status && now.code === verdict.code) return [];
+    const isSame = now?.status === verdict.status && now.code === verdict.code;
+    if (known.has(cell.check) && cell.check !== SPECS_CHECK && isSame) return [];
     // The code of a check of one's own is its author's word, like the rest.
     const ours = { status: verdict.status, ...(known.has(cell.check) && { code: verdict.code }) };
     return [{ type: 'judged', cell: id, verdict: Object.assign({}, mapTexts(verdict, filter.text), ours) }];
@@ -46,7 +49,7 @@ function remarksOf({ view, document }: Assessment, { replaced, judged, isFaithfu
       .split('\n'),
     '',
     `Run record for aisbf-check: aisbf-check judge ${name}`,
-    `Removed: addresses, secrets, texts of chats, and every word that is neither an id of the cluster nor in the documentation of aisbf-check (${replaced}, written as x1, x2, ...).`,
+    `Removed: addresses, secrets, texts of chats and specs, and every word that is neither an id of the cluster nor in the documentation of aisbf-check (${replaced}, written as x1, x2, ...).`,
     ...(judged === 0 ? [] : [`Results stored as such, because what is left of their responses does not show them: ${judged}.`]),
     ...(isFaithful ? [] : ['The findings above are not all those of the whole record.']),
   ];
@@ -65,13 +68,21 @@ export function exportRecord(
   { words, name, now }: { readonly words: ReadonlySet<string>; readonly name: string; readonly now: Date },
 ): Export {
   const whole = assess(record, checks, { now });
-  const { events, filter } = filteredRecord(record, words);
-  const judged = resultsToKeep(whole, judgeRecord(recordOf(events), checks, contractOf), filter);
-  const all = [...events, ...judged];
+  const anonymous = withoutSpecTexts(record, checks, words);
+  const filter = filterFor(anonymous, words);
+  // Each part of a merged record is judged by itself, so it must hold its own stored results.
+  const runs = (anonymous.merged?.parts ?? [anonymous]).map((run) => {
+    const events = filteredEvents(run, filter);
+    return {
+      events,
+      judged: resultsToKeep(judgeRecord(run, checks, contractOf), judgeRecord(recordOf(events), checks, contractOf), filter),
+    };
+  });
+  const all = runs.flatMap(({ events, judged }) => [...events, ...judged]);
   const exported = assess(recordOf(all), allChecks, { now });
   const result = {
     replaced: filter.replaced(),
-    judged: judged.length,
+    judged: runs.flatMap(({ judged }) => judged).length,
     isFaithful: isDeepStrictEqual(findingsOf(exported), findingsOf(whole)),
   };
   const text = [remarksOf(exported, result, name), ...all.map((event) => JSON.stringify(event))].join('\n');

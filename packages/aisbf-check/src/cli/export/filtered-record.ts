@@ -5,21 +5,22 @@ import { filteredOutcome } from './filtered-outcome.js';
 import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
-/** What the probes of a run say themselves is ours, and the ids in them are the cluster's. */
-function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
+/**
+ * The filter for a record. What the probes of a run say themselves is ours, and the ids in them are the cluster's.
+ *
+ * @param words the public ones, in lower case
+ */
+export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
   const own = [...idsOf(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
   return wordFilter(words, new Set(own.flatMap(namesIn)));
 }
 
-/** The events of a record without what is on no list, and what replaced it. */
-export interface FilteredRecord {
-  readonly events: readonly unknown[];
-  readonly filter: WordFilter;
-}
-
-function eventsOf(record: RunRecord, filter: WordFilter): readonly unknown[] {
-  const { started, decided, planned, observations, repeated = [], ended, merged } = record;
-  if (merged !== undefined) return merged.parts.flatMap((part) => eventsOf(part, filter));
+/**
+ * Takes out of one run what others need not see: addresses, names and texts that are neither ids of the cluster file nor public words. Each
+ * field that stays is named.
+ */
+export function filteredEvents(record: RunRecord, filter: WordFilter): readonly unknown[] {
+  const { started, decided, planned, observations, repeated = [], ended } = record;
   const withoutAddresses = (value: unknown): unknown => mapTexts(value, filter.text);
   return [
     {
@@ -47,15 +48,4 @@ function eventsOf(record: RunRecord, filter: WordFilter): readonly unknown[] {
           },
         ]),
   ];
-}
-
-/**
- * Takes out of a record what others need not see: addresses, names and texts that are neither ids of the cluster file nor public words. Each
- * field that stays is named.
- *
- * @param words the public ones, in lower case
- */
-export function filteredRecord(record: RunRecord, words: ReadonlySet<string>): FilteredRecord {
-  const filter = filterFor(record, words);
-  return { events: eventsOf(record, filter), filter };
 }

@@ -1,0 +1,125 @@
+import { omit, pick } from 'es-toolkit';
+import type { Check } from '../../checks/core/check.js';
+import { contractOf } from '../../contracts/registry.js';
+import { judgeRecord } from '../../diagnose/judge.js';
+import { caseId } from '../../model/case-id.js';
+import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
+import type { TestCase } from '../../model/test-case.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { Judged, RunRecord } from '../../record/events.js';
+import { mergeRecords } from '../../record/merge-records.js';
+import { idsOf } from './filtered-cluster.js';
+import { anonymousRequest, REMOVED } from './spec-requests.js';
+import { namesIn, wordFilter } from './word-filter.js';
+
+/** Gives each text a number: `spec-1`, `spec-2`. Equal texts stay equal, which the diagnosis depends on. */
+function numbering(noun: string): (text: string) => string {
+  const names = new Map<string, string>();
+  return (text) => {
+    const name = names.get(text) ?? `${noun}-${names.size + 1}`;
+    names.set(text, name);
+    return name;
+  };
+}
+
+/** The parts of a merged record share these, so that one spec has one number in all of them. */
+const newAliases = () => ({ spec: numbering('spec'), file: numbering('file'), request: numbering('request'), value: numbering('value') });
+type Aliases = ReturnType<typeof newAliases>;
+
+const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ line, column, text: '' });
+
+const anonymousStep = ({ action, at, ...step }: SpecStep): SpecStep => ({
+  ...pick(step, ['effect', 'as', 'on', 'withinMs', 'timeoutMs']),
+  action: action.kind === 'chat' ? { kind: 'chat', model: action.model, fields: {} } : { kind: 'request', method: 'GET', path: '/' },
+  expect: [],
+  captures: [],
+  at: withoutText(at),
+});
+
+const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
+  ...pick(spec, ['identities', 'on', 'severity', 'passes']),
+  name: alias.spec(spec.name),
+  file: alias.file(spec.file),
+  at: withoutText(spec.at),
+  steps: spec.steps.map(anonymousStep),
+  cleanup: spec.cleanup.map(anonymousStep),
+  tags: [],
+  ...(spec.skip === undefined ? {} : { skip: REMOVED }),
+});
+
+function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string) => string): TestResult {
+  const { file, expected, received } = result.data;
+  const sides =
+    typeof expected === 'string' && typeof received === 'string'
+      ? { expected: alias.value(expected), received: alias.value(received) }
+      : undefined;
+  return {
+    ...result,
+    reason: sides === undefined ? result.code : `expected ${sides.expected}, got ${sides.received}`,
+    evidence: result.evidence.map(keyOf),
+    data: {
+      ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson']),
+      ...(typeof file === 'string' && { file: alias.file(file) }),
+      ...sides,
+    },
+  };
+}
+
+function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlySet<string>, alias: Aliases): RunRecord {
+  const { started, planned, observations, repeated, judged = [], ended } = run;
+  const { specs } = started.cluster;
+  if (specs === undefined) return run;
+  const cluster = { ...started.cluster, specs: specs.map((spec) => anonymousSpec(spec, alias)) };
+  const filter = wordFilter(words, new Set(idsOf(cluster).flatMap(namesIn)));
+  const isPublic = (segment: string): boolean => filter.text(segment) === segment;
+  const specKeys = new Set(observations.flatMap(({ question }) => (question.step === undefined ? [] : [question.key])));
+  const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);
+  const cellOf = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
+  const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
+  const specIds = new Set(specCases.map(({ id }) => id));
+  const results = specCases.map(
+    ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(cellOf(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
+  );
+  const longestFirst = specs.map(({ name }) => name).sort((a, b) => b.length - a.length);
+  const withoutNames = (text: string): string => longestFirst.reduce((rest, name) => rest.replaceAll(name, alias.spec(name)), text);
+  const { selection } = started;
+  return {
+    ...run,
+    started: { ...started, cluster, ...(selection && { selection: anonymousSelection(selection, alias) }) },
+    ...(planned && { planned: { ...planned, cells: planned.cells.map(cellOf) } }),
+    observations: observations.map((observation) => {
+      const { question } = observation;
+      return question.step === undefined
+        ? observation
+        : { ...observation, question: anonymousRequest(question, keyOf(question.key), isPublic) };
+    }),
+    ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specIds.has(id)) })) }),
+    judged: [...judged.filter(({ cell }) => !specIds.has(cell)), ...results],
+    ...(ended && {
+      ended: {
+        ...ended,
+        ...(ended.certain && { certain: ended.certain.map(withoutNames) }),
+        ...(ended.problems && { problems: ended.problems.map(withoutNames) }),
+      },
+    }),
+  };
+}
+
+type Selection = NonNullable<RunRecord['started']['selection']>;
+
+function anonymousSelection(selection: Selection, alias: Aliases): Selection {
+  const { specs, tags } = selection;
+  return { ...selection, ...(specs && { specs: specs.map(alias.spec) }), ...(tags && { tags: tags.map(alias.value) }) };
+}
+
+/**
+ * Removes from a record what the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations. A filter of words
+ * would not do, because ordinary words make up most of these. The specs cannot be judged afterwards, so the record gets their results.
+ *
+ * @param words the public ones, in lower case
+ */
+export function withoutSpecTexts(record: RunRecord, checks: readonly Check[], words: ReadonlySet<string>): RunRecord {
+  const aliases = newAliases();
+  if (record.merged === undefined) return anonymousRun(record, checks, words, aliases);
+  return mergeRecords(record.merged.parts.map((part) => anonymousRun(part, checks, words, aliases)));
+}
