@@ -2,7 +2,6 @@ import { casesOf, groupedBy, isMap } from '../../diagnose/look.js';
 import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import { oncePer } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
-import type { SpecKind } from '../../model/spec-result.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { Json, TestResult } from '../../model/test-result.js';
 
@@ -35,11 +34,8 @@ export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');
 
-type SpecData = SpecKind['data'];
-type Optional<T> = { readonly [Key in keyof T]: T[Key] | undefined };
-
 /** The fields of a spec's result that reports show. A result that any check may give, such as a time-out, lacks some of them. */
-export function specDataOf({ data }: TestResult): Optional<Omit<SpecData, 'expectedJson' | 'receivedJson' | 'failedProviders'>> {
+export function specDataOf({ data }: TestResult) {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   const number = (value: unknown) => (typeof value === 'number' ? value : undefined);
   const { file, line, column, sourceLine, expected, received, latencyMs, convergedAfterMs } = data;
