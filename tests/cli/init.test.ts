@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterText } from '../../packages/aisbf-check/src/cli/init/cluster-text.js';
 import { answersFromEnv, INIT_VARIABLES } from '../../packages/aisbf-check/src/cli/init/from-env.js';
-import { parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
+import { loadCluster, parseCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode } from './tiny-node.js';
 
@@ -70,7 +70,11 @@ test('the command writes a file that doctor finds fit, and keeps what is there',
   await using two = await startTinyNode();
   const env = { AISBF_CHECK_NODES: `${one.url},${two.url}`, AISBF_CHECK_TOKEN: 'tiny-global-token-9b1e' };
   const ran = await place.runWith(env, 'init', '--from-env');
-  expect(ran).toMatchObject({ exitCode: 0, stdout: '', stderr: 'Wrote aisbf-check.yaml. Next: aisbf-check doctor' });
+  expect(ran).toMatchObject({
+    exitCode: 0,
+    stdout: '',
+    stderr: 'Wrote specs/cluster.yaml, with a first spec.\nWrote aisbf-check.yaml. Next: aisbf-check doctor',
+  });
   expect(await place.runWith(env, 'doctor')).toMatchObject({ exitCode: 0 });
   expect(await place.runWith(env, 'diagnose')).toMatchObject({ exitCode: 0 });
   const path = join(place.folder, 'aisbf-check.yaml');
@@ -91,12 +95,27 @@ test('without a terminal, without nodes, or with what is no address it writes no
   expect(await place.run('diagnose')).toMatchObject({ exitCode: 78, stderr: expect.stringContaining('there is no aisbf-check.yaml') });
 });
 
-test('--suite writes a Vitest suite for that cluster file, and does not overwrite one', async () => {
+const ONE_NODE = { AISBF_CHECK_NODES: 'http://127.0.0.1:17765' };
+
+test('--suite writes a Vitest configuration for that cluster file, and does not overwrite one', async () => {
   await using place = await aWorkspace();
-  const env = { AISBF_CHECK_NODES: 'http://127.0.0.1:17765' };
-  expect(await place.runWith(env, 'init', 'shop.yaml', '--from-env', '--suite')).toMatchObject({ exitCode: 0 });
-  expect(await place.runWith(env, 'init', '--from-env', '--suite')).toMatchObject({ exitCode: 64 });
-  expect(readFileSync(join(place.folder, 'cluster.test.ts'), 'utf8')).toContain(
-    `clusterTests({ cluster: "shop.yaml", names: 'sentence' })`,
-  );
+  expect(await place.runWith(ONE_NODE, 'init', 'shop.yaml', '--from-env', '--suite')).toMatchObject({ exitCode: 0 });
+  expect(await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).toMatchObject({ exitCode: 64 });
+  expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toContain('aisbfCheck({ cluster: "shop.yaml", ');
+  expect(readFileSync(join(place.folder, 'shop.yaml'), 'utf8')).toContain('\nspecs: [specs/]\n');
+});
+
+test("a project's Vitest configuration and its other use of specs/ are left alone, even with --force", async () => {
+  await using place = await aWorkspace();
+  mkdirSync(join(place.folder, 'specs'));
+  writeFileSync(join(place.folder, 'specs', 'openapi.yaml'), 'openapi: 3.1.0\n');
+  writeFileSync(join(place.folder, 'vitest.config.ts'), 'export default {};\n');
+  const env = { ...ONE_NODE, AISBF_CHECK_TOKEN: 'a-global-token' };
+  expect(await place.runWith(env, 'init', '--from-env', '--suite', '--force')).toMatchObject({ exitCode: 0 });
+  expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toBe('export default {};\n');
+  expect(readFileSync(join(place.folder, 'cluster.test.ts'), 'utf8')).toContain("clusterTests({ names: 'sentence' })");
+
+  const specFile = join(place.folder, 'aisbf-specs', 'cluster.yaml');
+  writeFileSync(specFile, readFileSync(specFile, 'utf8').replaceAll(/^# (?=- | {2})/gm, ''));
+  expect((await loadCluster(join(place.folder, 'aisbf-check.yaml'), env)).specs).toHaveLength(2);
 });

@@ -134,7 +134,7 @@ export async function init(file: string, options: InitOptions, io: Io): Promise<
   const force = options.force === true;
   const looking = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxiedBy(options, io) };
   await demandWritable(path, force, io);
-  if (options.suite) await demandWritable(suitePath(path), force, io);
+  if (options.suite) await demandWritable(suitePath(path, io.cwd), force, io);
   const write = async (answers: InitAnswers): Promise<void> => {
     await writeClusterFile(path, answers, force, io);
     if (options.suite) await writeSuite(path, io);

@@ -26,7 +26,7 @@ export function initCommand(io: Io): Command {
     .option('--routes <models>', 'with --from: models that apps call, separated by commas (default: what the nodes list)')
     .option('--ca <files...>', "certificates to trust for https addresses: an authority's, or each node's self-signed one")
     .option('--from-env', 'no dialog: read AISBF_CHECK_NODES and the other variables (aisbf-check explain init)')
-    .option('--suite', 'also write cluster.test.ts, which runs the checks as Vitest tests')
+    .option('--suite', 'also write vitest.config.ts, which runs the specs as Vitest tests')
     .addOption(proxyOption('written into the file too (default: none)'))
     .option('--force', 'overwrite an existing file')
     .action(async (file: string, options: InitOptions) => {

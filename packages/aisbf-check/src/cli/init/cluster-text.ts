@@ -38,7 +38,7 @@ function identityLines(answers: InitAnswers): readonly string[] {
 }
 
 /** Who calls a route: a user's own models are called by that user, the others by whoever is there first. */
-function callerOf(model: string, answers: InitAnswers): string | undefined {
+export function callerOf(model: string, answers: InitAnswers): string | undefined {
   const { globalToken, user } = answers;
   const own = model.startsWith('user-');
   return own || globalToken === undefined ? user?.username : globalId(answers);
@@ -63,8 +63,12 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
   ];
 }
 
-/** The text of a cluster file that says what it was told, and shows what more could be said. @param schema path of the JSON schema, for editors */
-export function clusterText(answers: InitAnswers, schema: string): string {
+/**
+ * The text of a cluster file that says what it was told, and shows what more could be said.
+ * @param schema path of the JSON schema, for editors
+ * @param specsFolder the folder that holds its specs, if there is one
+ */
+export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string): string {
   const { entry } = answers;
   const header = entry?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(entry.upstreamHeader)}`;
   const sections = [
@@ -107,6 +111,11 @@ export function clusterText(answers: InitAnswers, schema: string): string {
         'neighbours:',
         '  - { name: staging, cachePrefix: "aisbf:staging:", responsePrefix: "aisbf:staging:response:" }',
       ],
+    ),
+    section(
+      'What your applications expect: folders, files or globs of spec files.',
+      specsFolder === undefined ? [] : [`specs: [${specsFolder}]`],
+      ['specs: [specs/]'],
     ),
     section('The routes that your apps really call, and as whom.', routeLines(answers), [
       'routes:',

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { access, constants, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, parse, relative, sep } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
-import { packageFolder } from '../../model/package-info.js';
 import { runnable } from '../../model/runnable.js';
 import { UsageError } from '../exit-codes.js';
 import type { Io } from '../io.js';
@@ -11,16 +10,8 @@ import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 import { clusterOf } from './draft-cluster.js';
 import { earlierAnswers } from './earlier.js';
-
-const INSTALLED = './node_modules/aisbf-check/schema/cluster.schema.json';
-
-/** The schema where an editor finds it from the file. */
-function schemaFrom(folder: string): string {
-  if (existsSync(join(folder, INSTALLED))) return INSTALLED;
-  return relative(folder, join(packageFolder(), 'schema', 'cluster.schema.json'))
-    .split(sep)
-    .join('/');
-}
+import { schemaFrom } from './schema-path.js';
+import { specsFolderFor, writeFirstSpec } from './write-specs.js';
 
 const why = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
@@ -38,13 +29,15 @@ export async function demandWritable(path: string, force: boolean, { cwd }: Io):
 }
 
 /**
- * Writes a cluster file that loads.
+ * Writes a cluster file that loads, and a first spec for it.
  * @throws {ClusterFileError} what any command would say of it; then nothing is written
  * @throws {UsageError} where it cannot be written
  */
 export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
-  const text = runnable(clusterText(answers, schemaFrom(dirname(path))));
+  const specsFolder = await specsFolderFor(path);
+  const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster'), specsFolder));
   clusterOf(text, answers, io.env, path);
+  if (specsFolder !== undefined) await writeFirstSpec(join(dirname(path), specsFolder), answers, io);
   try {
     await writeFile(path, text, { flag: force ? 'w' : 'wx' });
   } catch (cause) {
@@ -60,7 +53,7 @@ export function partialPath(path: string): string {
 
 /** Keeps what was entered before the end came: in a file of its own, else on stderr. @returns what to tell the person */
 export async function keepPartial(path: string, answers: InitAnswers, io: Io): Promise<string> {
-  const text = runnable(clusterText(answers, schemaFrom(dirname(path))));
+  const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster')));
   const to = partialPath(path);
   try {
     await writeFile(to, text);

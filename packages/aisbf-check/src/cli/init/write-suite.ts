@@ -1,29 +1,55 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { messageOf } from '../../record/record-error.js';
 import { UsageError } from '../exit-codes.js';
 import type { Io } from '../io.js';
 import { shortPath } from '../short-path.js';
 
-/** Where the suite of a cluster file goes. */
-export const suitePath = (clusterFile: string): string => join(dirname(clusterFile), 'cluster.test.ts');
+const CONFIG = 'vitest.config.ts';
+const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
+  ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
+);
+const FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
+const SPENDS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
 
-/** Writes a Vitest suite beside a cluster file. It only reads: spending is for its owner to allow. @throws {UsageError} */
+/** Whether the project has a configuration that `init` did not write. A new one would replace it or hide it. */
+const hasOtherConfig = (cwd: string): boolean =>
+  CONFIG_NAMES.filter((name) => existsSync(join(cwd, name))).some(
+    (name) => name !== CONFIG || !readFileSync(join(cwd, name), 'utf8').startsWith(FIRST_LINE),
+  );
+
+/** The file that makes Vitest run the specs: a configuration with the plugin, or a test file if the project has a configuration already. */
+export const suitePath = (clusterFile: string, cwd: string): string =>
+  hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, CONFIG);
+
+const configText = (cluster: string): string => `${FIRST_LINE}
+import { defineConfig } from 'vitest/config';
+
+// Each spec file is a test file. The built-in checks run beside the specs, so that a finding can name the cause of a failure.
+${SPENDS_HINT}
+export default defineConfig({ plugins: [aisbfCheck({ ${cluster}checks: 'all' })] });
+`;
+
+const testText = (cluster: string): string => `import { clusterTests } from 'aisbf-check/vitest';
+
+${SPENDS_HINT}
+await clusterTests({ ${cluster}names: 'sentence' });
+`;
+
+/** Writes the Vitest suite of a cluster file. It only reads: spending is for its owner to allow. @throws {UsageError} */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
-  const file = relative(io.cwd, clusterFile);
+  const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
   // The default file is not named, so that a lab can put its own in its place.
   const cluster = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
-  const lines = [
-    "import { clusterTests } from 'aisbf-check/vitest';",
-    '',
-    "// Add allow: ['spends'] to test the routes, which sends completions.",
-    `await clusterTests({ ${cluster}names: 'sentence' });`,
-  ];
-  const name = shortPath(suitePath(clusterFile), io.cwd);
+  const path = suitePath(clusterFile, io.cwd);
+  const isConfig = path.endsWith(CONFIG);
+  const name = shortPath(path, io.cwd);
   try {
-    await writeFile(suitePath(clusterFile), `${lines.join('\n')}\n`);
+    await writeFile(path, isConfig ? configText(cluster) : testText(cluster));
   } catch (cause) {
     throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }
-  io.stderr.write(`Wrote ${name}. Run it with: npx vitest run\n`);
+  const why = isConfig ? '' : ', and left your Vitest configuration as it is';
+  io.stderr.write(`Wrote ${name}${why}. Run it with: npx vitest run\n`);
 }

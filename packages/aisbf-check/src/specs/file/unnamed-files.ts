@@ -24,6 +24,12 @@ const yamlOf = (path: string): Promise<unknown> =>
     () => undefined,
   );
 
+export async function looksLikeSpecFile(path: string): Promise<boolean> {
+  const value = await yamlOf(path);
+  const isClusterFile = isMap(value) && 'nodes' in value;
+  return !isClusterFile && listIn(value).some(looksLikeSpec);
+}
+
 /** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
 export async function unnamedSpecFiles(clusterFile: string): Promise<readonly string[]> {
   const folder = resolve(dirname(clusterFile));
@@ -34,9 +40,7 @@ export async function unnamedSpecFiles(clusterFile: string): Promise<readonly st
 
   const unnamed: string[] = [];
   for (const file of [...candidates].filter((path) => !named.has(path)).slice(0, MAX_FILES_READ)) {
-    const value = await yamlOf(file);
-    const isClusterFile = isMap(value) && 'nodes' in value;
-    if (!isClusterFile && listIn(value).some(looksLikeSpec)) unnamed.push(displayPath(file));
+    if (await looksLikeSpecFile(file)) unnamed.push(displayPath(file));
   }
   return unnamed.sort();
 }

@@ -1,0 +1,13 @@
+import { existsSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { packageFolder } from '../../model/package-info.js';
+
+/** The path by which an editor finds a shipped JSON Schema from a file in this folder. */
+export function schemaFrom(folder: string, name: 'cluster' | 'specs'): string {
+  const file = `schema/${name}.schema.json`;
+  // The real path of the package may hold its version, as with pnpm, so the link in node_modules is better.
+  const installed = ['.', '..']
+    .map((parent) => `${parent}/node_modules/aisbf-check/${file}`)
+    .find((path) => existsSync(join(folder, path)));
+  return installed ?? relative(folder, join(packageFolder(), file)).replaceAll(sep, '/');
+}

@@ -1,0 +1,58 @@
+import { existsSync, statSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { runnable } from '../../model/runnable.js';
+import { messageOf } from '../../record/record-error.js';
+import { filesOfEntry } from '../../specs/file/find-spec-files.js';
+import { looksLikeSpecFile } from '../../specs/file/unnamed-files.js';
+import { UsageError } from '../exit-codes.js';
+import type { Io } from '../io.js';
+import { shortPath } from '../short-path.js';
+import type { InitAnswers } from './answers.js';
+import { callerOf } from './cluster-text.js';
+import { schemaFrom } from './schema-path.js';
+
+/** A project may use `specs/` for something else, such as an OpenAPI document. */
+const FOLDERS = ['specs/', 'aisbf-specs/'];
+
+async function holdsOnlySpecs(folder: string): Promise<boolean> {
+  if (!existsSync(folder)) return true;
+  return statSync(folder).isDirectory() && (await Promise.all(filesOfEntry('.', folder).map(looksLikeSpecFile))).every(Boolean);
+}
+
+/** The folder of specs that a new cluster file names. It is undefined if no folder is free, or if the file is a device such as /dev/stdout. */
+export async function specsFolderFor(clusterFile: string): Promise<string | undefined> {
+  if (existsSync(clusterFile) && !statSync(clusterFile).isFile()) return undefined;
+  for (const folder of FOLDERS) if (await holdsOnlySpecs(join(dirname(clusterFile), folder))) return folder;
+  return undefined;
+}
+
+/** The one active spec only reads, and needs no token, so it passes on every healthy cluster. */
+function firstSpecText(answers: InitAnswers, schema: string): string {
+  const [model = 'autoselect:chat-default'] = answers.routes;
+  return `# yaml-language-server: $schema=${schema}
+# What your applications expect of the cluster. Each spec is one test on each node. \`aisbf-check explain specs\` has recipes.
+- name: the node serves its index
+  on: nodes
+  request: GET /
+
+# A chat needs --allow spends.
+# - name: the model knows the capital of France
+#   as: ${JSON.stringify(callerOf(model, answers) ?? 'ops')}
+#   chat: { model: ${JSON.stringify(model)}, prompt: Name the capital of France. }
+#   expect: { content: { contains: Paris }, maxLatencyMs: 5000 }
+`;
+}
+
+/** Writes a first spec into the folder, unless it has specs already. @throws {UsageError} */
+export async function writeFirstSpec(folder: string, answers: InitAnswers, io: Io): Promise<void> {
+  if (filesOfEntry('.', folder).length > 0) return;
+  const path = join(folder, 'cluster.yaml');
+  try {
+    await mkdir(folder, { recursive: true });
+    await writeFile(path, runnable(firstSpecText(answers, schemaFrom(folder, 'specs'))), { flag: 'wx' });
+  } catch (cause) {
+    throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
+  }
+  io.stderr.write(`Wrote ${shortPath(path, io.cwd)}, with a first spec.\n`);
+}
