@@ -30,7 +30,7 @@ function compilerFor(draft: Draft): Ajv {
   const known = compilers.get(draft);
   if (known !== undefined) return known;
   // Strict mode stays on for keywords, because a misspelt `requierd` would otherwise accept every value.
-  const options: Options = { allErrors: true, addUsedSchema: false, strictTypes: false, strictTuples: false, logger: false };
+  const options: Options = { allErrors: true, strictTypes: false, strictTuples: false, logger: false };
   const ajv = new (loadAjv(draft))({ ...options, allowMatchingProperties: true });
   const addFormats: (ajv: Ajv) => void = require('ajv-formats');
   addFormats(ajv);
@@ -53,7 +53,12 @@ function compile(schema: JsonSchema, text: string): ValidateFunction {
   const { $schema, $async: _, ...keywords } = schema;
   const ajv = compilerFor(draftOf($schema, text));
   for (const [, extension = ''] of text.matchAll(/"(x-[\w-]+)":/g)) if (!(extension in ajv.RULES.keywords)) ajv.addKeyword(extension);
-  return ajv.compile(keywords);
+  try {
+    return ajv.compile(keywords);
+  } finally {
+    // Two specs may give their schemas the same $id.
+    ajv.removeSchema();
+  }
 }
 
 const validators = new Map<string, SchemaValidator>();

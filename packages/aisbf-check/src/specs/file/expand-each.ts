@@ -1,9 +1,7 @@
 import type { Field } from './field.js';
+import { MAX_SPECS } from './spec-limits.js';
 import { eachSchema } from './spec-schema.js';
 import { type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
-
-/** The most specs of one cluster, after `each` is expanded. */
-export const MAX_SPECS = 20_000;
 
 function checkNames(field: Field): void {
   for (const name of field.keys) {

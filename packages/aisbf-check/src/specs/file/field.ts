@@ -55,6 +55,13 @@ export class Field {
     return this.exists || !fallback.exists ? this : fallback;
   }
 
+  /** The same map without some of its keys. */
+  without(isDropped: (key: string) => boolean): Field {
+    if (!isMap(this.value)) return this;
+    const kept = Object.fromEntries(Object.entries(this.value).filter(([key]) => !isDropped(key)));
+    return new Field(this.source, this.path, kept, this.bindings.size === 0 ? kept : this.written, this.bindings);
+  }
+
   filledWith(bindings: Bindings): Field {
     return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
   }
@@ -86,9 +93,8 @@ export class Field {
     if (parsed.success) return parsed.data;
     const { issues } = parsed.error;
     this.report(issues, schema);
-    if (!isMap(this.value)) return undefined;
     const invalid = new Set(issues.flatMap((issue) => issue.path[0] ?? (issue.code === 'unrecognized_keys' ? issue.keys : [])));
-    return schema.safeParse(Object.fromEntries(Object.entries(this.value).filter(([key]) => !invalid.has(key)))).data;
+    return schema.safeParse(this.without((key) => invalid.has(key)).value).data;
   }
 
   private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {

@@ -26,5 +26,8 @@ export function filesOfEntry(entry: string, folder: string): readonly string[] {
   if (kind === undefined && !isDynamicPattern(pattern)) return [];
   const options = { absolute: true, expandDirectories: false, ignore: ['**/node_modules/**'] };
   const found = kind === 'folder' ? globSync(YAML_FILES, { ...options, cwd: path }) : globSync(pattern, { ...options, cwd: folder });
-  return found.map((file) => resolve(file)).sort();
+  return found
+    .filter((file) => /\.(ya?ml|json)$/i.test(file))
+    .map((file) => resolve(file))
+    .sort();
 }

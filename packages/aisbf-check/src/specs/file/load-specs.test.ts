@@ -1,11 +1,16 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { SPEC_CLUSTER_ENV, SPEC_CLUSTER_TEXT } from '../../../testing/specs/spec-cluster.js';
 import { loadCluster } from '../../cluster-file/load.js';
+import { unnamedSpecFiles } from './unnamed-files.js';
 
 const CLUSTER_FILE = fileURLToPath(new URL('../../../testing/specs/aisbf-check.yaml', import.meta.url));
 
 describe('the specs that a cluster file names', async () => {
-  const { specs = [] } = await loadCluster(CLUSTER_FILE, { TOKEN: 'token-of-a-test' });
+  const { specs = [] } = await loadCluster(CLUSTER_FILE, SPEC_CLUSTER_ENV);
 
   it('are loaded in the order of their files, with each written out', () => {
     expect(specs.map(({ name }) => name)).toEqual([
@@ -43,4 +48,90 @@ describe('the specs that a cluster file names', async () => {
     expect(specs[1]?.steps[0]?.effect).toBe('spends');
     expect(specs[7]?.steps[0]?.captures).toMatchObject([{ name: 'version', from: { kind: 'json', expression: 'version' } }]);
   });
+});
+
+/** Writes a project into a temporary folder, and returns the path of its cluster file. */
+function project(specsKey: string, files: Readonly<Record<string, string | Buffer>> = {}): string {
+  const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-specs-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, content] of Object.entries({ ...files, 'aisbf-check.yaml': SPEC_CLUSTER_TEXT.replace('specs: [.]', specsKey) })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return join(folder, 'aisbf-check.yaml');
+}
+
+const load = async (clusterFile: string) => (await loadCluster(clusterFile, SPEC_CLUSTER_ENV)).specs;
+const spec = (name: string): string => `- name: ${name}\n  request: GET /\n`;
+
+describe('the key specs', () => {
+  const files = {
+    'specs/b.yml': spec('b'),
+    'specs/a.yaml': spec('a'),
+    'specs/team/c.yaml': spec('c'),
+    'specs/.#a.yaml': 'the lock file of an editor',
+    'specs/order.json': '{ "type": "object" }',
+    'other/d.yaml': spec('d'),
+    'other/README.md': '# Notes',
+    'other/openapi.yaml': 'openapi: 3.1.0\npaths: {}\n',
+  };
+
+  it.each([
+    ['', undefined],
+    ['specs: specs', ['a', 'b', 'c']],
+    ['specs: [other/d.yaml, specs/, specs/a.yaml]', ['d', 'a', 'b', 'c']],
+    ['specs: ["specs/*.y*ml"]', ['a', 'b']],
+    ['specs: ["other/*", "!other/openapi.yaml"]', ['d']],
+    [String.raw`specs: ['specs\team', { name: in place, request: GET / }]`, ['c', 'in place']],
+  ])('%j loads %j', async (key, names) => {
+    const specs = await load(project(key, files));
+    expect(specs?.map(({ name }) => name)).toEqual(names);
+    expect(specs?.filter(({ file }) => isAbsolute(file)) ?? []).toEqual([]);
+  });
+
+  it('reports the mistakes of all files together', async () => {
+    const clusterFile = project('specs: [nothing/, specs/, other/, { name: x, reqest: GET / }]', { ...files, 'other/d.yaml': spec('a') });
+    const lines = await load(clusterFile).then(String, (error: Error) => error.message.split('\n'));
+    expect(lines).toEqual([
+      expect.stringMatching(/^Failed to read the specs of .*aisbf-check.yaml: 4 problems\. Please correct them \(.*explain specs /),
+      expect.stringMatching(/aisbf-check.yaml:13:9 specs\[0\]: nothing\/ matches no spec file/),
+      expect.stringMatching(/aisbf-check.yaml:13:46 specs\[3\].reqest: unknown key \(did you mean request\?\)/),
+      expect.stringMatching(/other\/d.yaml:1:9 \[0\].name: the spec at .*specs\/a.yaml:1 has the same name/),
+      expect.stringMatching(/other\/openapi.yaml:1:1 not a spec file/),
+    ]);
+  });
+
+  it('leaves only files that look like specs to be mentioned by doctor', async () => {
+    const workflow = '- name: build\n  steps: [{ run: make }]\n';
+    const unnamed = await unnamedSpecFiles(project('specs: [specs/a.yaml, "!specs/b.yml"]', { ...files, 'ci.yaml': workflow }));
+    expect(unnamed).toEqual([expect.stringMatching(/other\/d.yaml$/), expect.stringMatching(/specs\/team\/c.yaml$/)]);
+  });
+});
+
+it('a spec file in UTF-16 with CRLF gives the same specs, positions included', async () => {
+  const text = `${spec('Größe')}  expect: { status: 200 }\n`;
+  const saved = Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
+  const [[clean] = [], [windows] = []] = await Promise.all(
+    [text, saved].map((content) => load(project('specs: a.yaml', { 'a.yaml': content }))),
+  );
+  expect(windows?.name).toBe('Größe');
+  expect(windows?.steps).toEqual(clean?.steps);
+});
+
+it('the files that a spec names are read into it, relative to the spec file', async () => {
+  const text = `- name: a
+  as: shop
+  request: POST /api/u/shop/audio/transcriptions
+  multipart: { model: alpha/whisper, file: { file: data/hello.wav, contentType: audio/wav } }
+  expect: { schema: data/text.json }`;
+  const files = {
+    'specs/a.yaml': text,
+    'specs/data/hello.wav': Buffer.from([0, 255]),
+    'specs/data/text.json': '{\n\t"required": ["text"]\n}',
+  };
+  const [{ steps = [] } = {}] = (await load(project('specs: [specs/]', files))) ?? [];
+  const upload = { name: 'file', value: 'AP8=', file: { name: 'hello.wav', contentType: 'audio/wav' } };
+  expect(steps).toMatchObject([
+    { action: { body: { fields: [{ name: 'model', value: 'alpha/whisper' }, upload] } }, expect: [{ schema: { required: ['text'] } }] },
+  ]);
 });

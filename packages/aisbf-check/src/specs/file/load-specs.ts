@@ -6,7 +6,7 @@ import type { YamlSource } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
 import { Field } from './field.js';
 import { displayPath, filesOfEntry } from './find-spec-files.js';
-import { readDefaults } from './read-spec.js';
+import { readDefaults } from './read-defaults.js';
 import { SpecCollector } from './spec-collector.js';
 import { SpecSource } from './spec-source.js';
 
@@ -36,10 +36,11 @@ export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: 
   const collector = new SpecCollector(cluster);
   collector.sources.push(source);
 
+  const noDefaults = readDefaults(new Field(source, [], undefined));
   const excluded = entries.flatMap(({ value }) => (isExclusion(value) ? filesOfEntry(value.slice(1), folder) : []));
   const done = new Set([resolve(clusterFile), ...excluded]);
   for (const entry of entries) {
-    if (typeof entry.value !== 'string') collector.add(entry, readDefaults(root.get('defaults')));
+    if (typeof entry.value !== 'string') collector.add(entry, noDefaults);
     if (typeof entry.value !== 'string' || isExclusion(entry.value)) continue;
     const files = filesOfEntry(entry.value, folder).filter((file) => file !== resolve(clusterFile));
     if (files.length === 0) entry.fail(`${entry.value} matches no spec file; paths start from the folder of the cluster file`);

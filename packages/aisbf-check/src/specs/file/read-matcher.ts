@@ -36,7 +36,10 @@ function checkPattern(field: Field, pattern: string): void {
   try {
     new RegExp(withStandIns(pattern));
   } catch (error) {
-    field.fail(`invalid regular expression: ${reasonOf(error).replace(/^.*: /s, '')}`);
+    const reason = pattern.startsWith('(?i)')
+      ? 'JavaScript has no (?i); write [Pp]aris for either case'
+      : reasonOf(error).replace(/^.*: /s, '');
+    field.fail(`invalid regular expression: ${reason}`);
   }
 }
 

@@ -17,7 +17,8 @@ const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x
 /** The HTTP client sets these, and rejects a request that brings its own. */
 const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
 /** A credential that says of itself that it is wrong is no secret. */
-const MADE_UP = /wrong|invalid|bogus|fake|expired|revoked|unknown|nonsense|garbage|not[-_ ]?(a|real|valid)|made[-_ ]?up/i;
+const MADE_UP =
+  /(^|[-_ .])(wrong|invalid|bad|bogus|fake|dummy|expired|revoked|unknown|nonsense|garbage|nope|not|no|made.?up)(token)?($|[-_ .])/i;
 
 /** Whether a header holds more than a scheme, the names of cookies, variables and a made-up value. */
 function holdsCredential(value: string): boolean {
@@ -33,7 +34,7 @@ function headerProblem(name: string, value: string): string | undefined {
   if (TRANSPORT_HEADERS.includes(name)) return 'the HTTP client sets this header: remove it';
   if (/[^\t\x20-\x7e\xa0-\xff]/.test(value)) return 'a header cannot hold line breaks or characters outside Latin-1';
   if (!CREDENTIAL_HEADERS.includes(name) || !holdsCredential(value)) return undefined;
-  return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, put "wrong" into the value';
+  return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, write a made-up value such as wrong-token';
 }
 
 /** Reads headers whose form is already validated. Their names become lower case. */

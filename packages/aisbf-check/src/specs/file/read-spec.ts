@@ -1,34 +1,26 @@
-import type { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { NOBODY, type Spec, type SpecStep } from '../../model/spec.js';
-import { checkVariables } from './check-variables.js';
 import { readIdentities, readSpecTargets, readStepTargets } from './cluster-names.js';
 import type { Field } from './field.js';
-import { readAssertions } from './read-expect.js';
-import { readHeaders } from './read-request.js';
-import { readStep, type StepScope } from './read-step.js';
-import { defaultsSchema, specSchema, stepSchema } from './spec-schema.js';
+import type { Defaults } from './read-defaults.js';
+import { readStep } from './read-step.js';
+import { expectSchema, specSchema, stepSchema } from './spec-schema.js';
 import { variablesIn } from './variables.js';
-
-/** The `defaults` of a file. They are read once for all of its specs. */
-export interface Defaults {
-  readonly field: Field;
-  readonly values: z.output<typeof defaultsSchema>;
-  readonly headers: Readonly<Record<string, string>>;
-}
-
-export function readDefaults(field: Field): Defaults {
-  const values = (field.exists ? field.readValidKeys(defaultsSchema) : undefined) ?? {};
-  // A mistake in a default is reported even if no step uses that default.
-  readAssertions(field.get('expect'));
-  return { field, values, headers: values.headers === undefined ? {} : readHeaders(field.get('headers')) };
-}
 
 const MAX_ATTEMPTS = 100;
 const MAX_NAME_LENGTH = 300;
 
 /** These keys describe one step, so they mean nothing beside `steps`. */
 const SINGLE_STEP_KEYS = Object.keys(stepSchema.shape).filter((key) => !['as', 'on', 'timeoutMs', 'cache'].includes(key));
+
+const EXPECT_ONLY_KEYS = Object.keys(expectSchema.shape).filter((key) => !Object.hasOwn(stepSchema.shape, key));
+
+/** An expectation that is indented too little gets a better message than "unknown key". */
+function withoutMisplacedKeys(step: Field): Field {
+  const misplaced = step.keys.filter((key) => EXPECT_ONLY_KEYS.includes(key));
+  for (const key of misplaced) step.get(key).failKey('belongs under expect');
+  return step.without((key) => misplaced.includes(key));
+}
 
 function readPasses(field: Field): Spec['passes'] {
   const [needed = 0, attempts = 0] = /^(\d+)\s*(?:of|out of|\/)\s*(\d+)$/.exec(String(field.value))?.slice(1).map(Number) ?? [];
@@ -46,11 +38,27 @@ function readName(field: Field, written: string | undefined): string | undefined
   return variable === undefined ? name : field.fail(`a name can use only the variables of each, and {{${variable}}} is none of them`);
 }
 
-const isStoreStep = (step: Field): boolean => step.get('sql').exists || step.get('redis').exists;
+const isHttpStep = (step: Field): boolean => !step.get('sql').exists && !step.get('redis').exists;
+
+/** The `as` that decides the identities of the tests. A default applies only if some step needs it, so that it never multiplies tests for nothing. */
+function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Defaults): Field {
+  const needingIdentity = steps.filter((step) => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username'));
+  const [first = spec] = needingIdentity;
+  if (needingIdentity.every((step) => step.get('as').exists)) return spec.get('as').or(first.get('as'));
+  return spec.get('as').or(defaults.field.get('as')).or(first.get('as'));
+}
+
+/** The `on` that decides where the tests run. The first step may say it in place of its spec. */
+function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field {
+  const [ofSpec, ofStep] = [spec.get('on'), firstStep.get('on')];
+  if (firstStep === spec || !ofStep.exists || ofStep.value === 'same') return ofSpec.or(defaults.field.get('on'));
+  if (ofSpec.exists) ofStep.failKey('the first step runs where its spec does: keep only one of the two on keys');
+  return ofSpec.or(ofStep);
+}
 
 /** Reads one spec whose `each` is already filled in. It returns undefined if a mistake leaves too little of it. */
 export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, eachNames: readonly string[]): Spec | undefined {
-  const written = spec.readValidKeys(specSchema);
+  const written = withoutMisplacedKeys(spec).readValidKeys(specSchema);
   if (written === undefined) return undefined;
   const options = { ...defaults.values, ...written };
   const name = readName(spec.get('name'), written.name);
@@ -59,41 +67,32 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   for (const key of hasSteps ? SINGLE_STEP_KEYS : []) if (spec.get(key).exists) spec.get(key).failKey('belongs inside one of the steps');
   const stepFields = hasSteps ? (written.steps === undefined ? [] : spec.get('steps').items) : [spec];
   const cleanupFields = written.cleanup === undefined ? [] : spec.get('cleanup').items;
+  const allFields = [...stepFields, ...cleanupFields];
   const [firstStep = spec] = stepFields;
-  const firstHttpStep = [...stepFields, ...cleanupFields].find((step) => !isStoreStep(step));
 
-  // The first step may name the identity and the targets in place of its spec.
-  const identityField = spec.get('as').or(defaults.field.get('as')).or(firstStep.get('as'));
+  const identityField = identityFieldOf(spec, allFields, defaults);
   const identities = identityField.exists ? readIdentities(identityField, cluster) : [NOBODY];
-  const firstTargets = firstStep === spec || firstStep.get('on').value === 'same' ? spec.get('on') : firstStep.get('on');
-  if (firstTargets.exists && firstStep !== spec && spec.get('on').exists && firstStep.get('on').value !== 'same') {
-    firstTargets.failKey('the first step runs where its spec does: keep only one of the two on keys');
-  }
-  const on = readSpecTargets(spec.get('on').or(firstTargets).or(defaults.field.get('on')), cluster);
-  if (firstHttpStep === undefined && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps ask no node');
+  const on = readSpecTargets(targetFieldOf(spec, firstStep, defaults), cluster);
+  if (stepFields.length > 0 && !allFields.some(isHttpStep) && spec.get('on').exists)
+    spec.get('on').failKey('does not apply: sql and redis steps go to no node');
 
   const captured = new Set<string>();
-  const allCaptures = new Set([...stepFields, ...cleanupFields].flatMap((step) => step.get('capture').keys));
+  const specScope = {
+    cluster,
+    captured,
+    allCaptures: new Set(allFields.flatMap((step) => step.get('capture').keys)),
+    eachNames,
+    mayFreezeConfig: options.mayFreezeConfig === true,
+    timeoutMs: options.timeoutMs,
+    allowsCache: options.cache === 'allow',
+    defaults,
+  };
   const readListedStep = (step: Field, isCleanup: boolean): readonly SpecStep[] => {
-    const writtenStep = step === spec ? written : step.readValidKeys(stepSchema);
+    const writtenStep = step === spec ? written : withoutMisplacedKeys(step).readValidKeys(stepSchema);
     if (writtenStep === undefined) return [];
     const stepIdentities = step !== spec && step.get('as').exists ? readIdentities(step.get('as'), cluster) : undefined;
-    const scope: StepScope = {
-      cluster,
-      identities: stepIdentities ?? identities,
-      captured,
-      allCaptures,
-      eachNames,
-      mayFreezeConfig: options.mayFreezeConfig === true,
-      timeoutMs: options.timeoutMs,
-      allowsCache: options.cache === 'allow',
-      headers: defaults.headers,
-      expect: isCleanup ? undefined : defaults.field.get('expect'),
-    };
-    const read = readStep(step, writtenStep, scope);
+    const read = readStep(step, writtenStep, { ...specScope, identities: stepIdentities ?? identities, isCleanup });
     const targets = step === firstStep ? 'same' : readStepTargets(step.get('on'), cluster);
-    if (read?.action.kind === 'request') checkVariables(defaults.field.get('headers'), scope);
-    if (scope.expect !== undefined) checkVariables(scope.expect, scope);
     if (read?.effect === 'spends' && stepIdentities === undefined && !identityField.exists) {
       step.get('as').fail('is missing: which identity pays for this call? Write as: nobody to send no token');
     }
@@ -111,8 +110,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     name,
     file: spec.source.file,
     at: spec.get('name').location,
-    // A default identity must not multiply a spec that sends no token.
-    identities: firstHttpStep === undefined && !spec.get('as').exists && !usesUsername(spec) ? [NOBODY] : identities,
+    identities,
     on,
     steps,
     cleanup,
@@ -123,5 +121,3 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     ...(options.mayFreezeConfig ? { mayFreezeConfig: true } : {}),
   };
 }
-
-const usesUsername = (spec: Field): boolean => variablesIn(JSON.stringify(spec.value)).includes('username');

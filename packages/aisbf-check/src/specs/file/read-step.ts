@@ -4,10 +4,11 @@ import type { Action, Capture, SpecStep } from '../../model/spec.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
 import { readChat } from './read-chat.js';
+import type { Defaults } from './read-defaults.js';
 import { readExpect, type StepKind } from './read-expect.js';
 import { checkExpression } from './read-matcher.js';
 import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
-import { checkFreeze, checkMutation, effectOf } from './side-effects.js';
+import { checkFreeze, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
 import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
 /** What a step takes over from its spec and from the defaults of its file. */
@@ -15,8 +16,9 @@ export interface StepScope extends VariableScope {
   readonly mayFreezeConfig: boolean;
   readonly timeoutMs: number | undefined;
   readonly allowsCache: boolean;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly expect: Field | undefined;
+  readonly defaults: Defaults;
+  /** Default expectations do not apply to a cleanup. */
+  readonly isCleanup: boolean;
 }
 
 const ACTIONS = ['chat', 'request', 'sql', 'redis'] as const;
@@ -58,7 +60,7 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
   const { mysql, redis } = scope.cluster;
   switch (kind) {
     case 'request':
-      return readRequest(step, written, scope.headers);
+      return readRequest(step, written, scope.defaults.headers);
     case 'chat': {
       const chat = readChat(step.get('chat'));
       const allowsCache = written.cache === 'allow' || scope.allowsCache;
@@ -66,7 +68,9 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
     }
     case 'sql':
       if (mysql === undefined) step.get('sql').failKey('needs mysql in the cluster file');
-      return written.sql === undefined ? undefined : { kind, statement: written.sql.trim() };
+      if (written.sql === undefined) return undefined;
+      checkStatementReads(step.get('sql'), written.sql);
+      return { kind, statement: written.sql.trim() };
     case 'redis': {
       if (redis === undefined) step.get('redis').failKey('needs redis in the cluster file');
       if (written.redis === undefined) return undefined;
@@ -106,10 +110,13 @@ function stepKindOf(step: Field, kind: Action['kind'] | undefined): StepKind | u
 export function readStep(step: Field, written: WrittenStep, scope: StepScope): Omit<SpecStep, 'as' | 'on'> | undefined {
   const kind = readActionKind(step);
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
-  const expect = readExpect(step, stepKindOf(step, kind), scope.expect);
+  const defaultExpect = scope.isCleanup ? undefined : scope.defaults.field.get('expect');
+  const expect = readExpect(step, stepKindOf(step, kind), defaultExpect);
   const captures = readCaptures(step.get('capture'), written.capture, kind !== 'sql' && kind !== 'redis', scope.eachNames);
   const withinMs = written.within === undefined ? undefined : readDurationMs(step.get('within'));
   for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);
+  if (defaultExpect !== undefined) checkVariables(defaultExpect, scope);
+  if (kind === 'request') checkVariables(scope.defaults.field.get('headers'), scope);
   if (action === undefined) return undefined;
 
   const effect = effectOf(step, action, written.effect);

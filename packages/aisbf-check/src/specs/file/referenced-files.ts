@@ -11,7 +11,7 @@ import type { Field } from './field.js';
 /** Reads a file that a spec names. The path starts from the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
   try {
-    return readAttachmentBytes(resolve(dirname(field.source.file), path));
+    return readAttachmentBytes(resolve(dirname(field.source.file), path.replaceAll('\\', '/')));
   } catch (cause) {
     return field.fail(`cannot read ${path}: ${whyUnreadable(cause)}`);
   }
@@ -20,12 +20,17 @@ export function readReferencedFile(field: Field, path: string): Buffer | undefin
 const schemaDocument = z.union([z.boolean(), z.record(z.string(), z.json())]);
 
 function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
+  const known = field.source.schemaFiles.get(path);
+  if (known !== undefined) return known;
   const bytes = readReferencedFile(field, path);
   if (bytes === undefined) return undefined;
   const { value, problems } = readYaml(decodeText(bytes));
   const [problem] = problems;
   if (problem !== undefined) return field.fail(`${path}:${problem.line}:${problem.column} is not valid JSON or YAML: ${problem.message}`);
-  return schemaDocument.safeParse(value).data ?? field.fail(`${path} holds no JSON Schema`);
+  const schema = schemaDocument.safeParse(value).data;
+  if (schema === undefined) return field.fail(`${path} holds no JSON Schema`);
+  field.source.schemaFiles.set(path, schema);
+  return schema;
 }
 
 /**
@@ -45,6 +50,11 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, names
     return schema;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    return field.fail(`invalid JSON Schema: ${reason.replace(/^(strict mode|schema is invalid): /, '').replace(/, data\/.*/s, '')}`);
+    return field.fail(
+      `invalid JSON Schema: ${reason
+        .replace(/^(strict mode|schema is invalid): /, '')
+        .replace(/, data\/.*| ignored(?= in schema)/s, '')
+        .replace(/^data\//, '')}`,
+    );
   }
 }

@@ -4,7 +4,7 @@ import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
-import { fillText } from './variables.js';
+import { fillText, withStandIns } from './variables.js';
 
 export function reachesProvider(action: Action): boolean {
   if (action.kind !== 'request') return action.kind === 'chat';
@@ -20,6 +20,15 @@ export function effectOf(step: Field, action: Action, declared: Effect | undefin
   }
   if (action.kind !== 'request') return 'read';
   return declared ?? (['GET', 'HEAD', 'OPTIONS'].includes(action.method) ? 'read' : 'mutates');
+}
+
+const SQL_QUOTED_OR_COMMENT = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*(?!M?!).*?(?:\*\/|$)|(?:--\s|#)[^\n]*/gs;
+const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
+
+/** A statement that begins with SELECT or WITH can still write a file, change rows or hold locks. */
+export function checkStatementReads(sql: Field, statement: string): void {
+  const keyword = SQL_WRITE.exec(withStandIns(statement).replace(SQL_QUOTED_OR_COMMENT, ' '))?.[0];
+  if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
 }
 
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');

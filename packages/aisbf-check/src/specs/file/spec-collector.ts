@@ -1,20 +1,23 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
-import { combinationsOf, MAX_SPECS } from './expand-each.js';
+import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
-import { type Defaults, readDefaults, readSpec } from './read-spec.js';
+import { type Defaults, readDefaults } from './read-defaults.js';
+import { readSpec } from './read-spec.js';
+import { SpecLimits } from './spec-limits.js';
 import { specFileSchema } from './spec-schema.js';
 import { SpecSource } from './spec-source.js';
-import { isMap } from './variables.js';
 
 /** Collects the specs of all files of one cluster, and checks what no single spec can: unique names and the limits. */
 export class SpecCollector {
   readonly sources: SpecSource[] = [];
   private readonly byName = new Map<string, Spec>();
-  private count = 0;
+  private readonly limits: SpecLimits;
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: Cluster) {
+    this.limits = new SpecLimits(cluster);
+  }
 
   get specs(): readonly Spec[] {
     return [...this.byName.values()];
@@ -25,7 +28,7 @@ export class SpecCollector {
     const source = new SpecSource(file, readYaml(text));
     this.sources.push(source);
     if (source.yaml.broken) return;
-    const root = new Field(source, [], withoutAnchorKeys(source.yaml.value));
+    const root = new Field(source, [], source.yaml.value).without(isAnchorKey);
     const list = specListOf(root);
     if (list === undefined) return;
     const defaults = readDefaults(root.get('defaults'));
@@ -35,45 +38,46 @@ export class SpecCollector {
     for (const spec of specs) this.add(spec, defaults);
   }
 
+  /** Adds one item of a list of specs. With `each` it stands for several. */
   add(written: Field, defaults: Defaults): void {
-    const template = new Field(
-      written.source,
-      written.path,
-      withoutKeys(written.value, (key) => isAnchorKey(key) || key === 'each'),
-    );
-    const names = new Set<string>();
-    for (const bindings of combinationsOf(written.get('each'))) {
-      this.count += 1;
-      if (this.count === MAX_SPECS + 1) written.fail(`the specs exceed the limit of ${MAX_SPECS}, with each written out`);
-      if (this.count > MAX_SPECS) return;
+    if (this.limits.exceeded !== undefined) return;
+    const template = written.without((key) => isAnchorKey(key) || key === 'each');
+    const combinations = combinationsOf(written.get('each'));
+    const errorsBefore = written.source.errors.length;
+    for (const bindings of combinations) {
+      this.limits.countWritten(template.value, bindings);
+      if (this.limits.exceeded !== undefined) break;
       const spec = readSpec(template.filledWith(bindings), defaults, this.cluster, [...bindings.keys()]);
-      if (spec === undefined) continue;
-      const first = this.byName.get(spec.name);
-      if (first === undefined) this.byName.set(spec.name, spec);
-      else if (names.has(spec.name)) {
-        const variables = [...bindings.keys()].map((name) => `{{${name}}}`).join(', ');
-        written.get('name').fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
-      } else written.get('name').fail(`the spec at ${first.file}:${first.at.line} has the same name`);
-      names.add(spec.name);
+      if (spec !== undefined) this.register(spec, written.get('name'), [...bindings.keys()]);
+      if (written.source.errors.length - errorsBefore > MAX_ERRORS_OF_ONE_ITEM) break;
     }
+    if (this.limits.exceeded !== undefined) written.fail(this.limits.exceeded);
+  }
+
+  private register(spec: Spec, name: Field, eachNames: readonly string[]): void {
+    this.limits.countLoaded(spec);
+    const first = this.byName.get(spec.name);
+    if (first === undefined) this.byName.set(spec.name, spec);
+    else if (eachNames.length > 0 && first.file === spec.file && first.at.line === spec.at.line) {
+      const variables = eachNames.map((variable) => `{{${variable}}}`).join(', ');
+      name.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
+    } else name.fail(`the spec at ${first.file}:${first.at.line} has the same name`);
   }
 }
+
+/** A mistake in a spec with `each` is usually repeated in all of its combinations. */
+const MAX_ERRORS_OF_ONE_ITEM = 100;
 
 const NO_SPECS = 'the file holds no spec: add one, or remove the file';
 
 const isAnchorKey = (key: string): boolean => key.startsWith('x-');
-
-const withoutKeys = (value: unknown, isDropped: (key: string) => boolean): unknown =>
-  isMap(value) ? Object.fromEntries(Object.entries(value).filter(([key]) => !isDropped(key))) : value;
-
-const withoutAnchorKeys = (value: unknown): unknown => withoutKeys(value, isAnchorKey);
 
 /** A file is a list of specs, or a map with that list under `specs`. */
 function specListOf(root: Field): Field | undefined {
   if (Array.isArray(root.value)) return root;
   if (root.value === null || root.value === undefined) return root.fail(NO_SPECS);
   if (root.get('name').exists && !root.get('specs').exists) return root.fail('a spec file is a list: begin each spec with "- name:"');
-  if (root.keys.length > 2 && !root.get('specs').exists && !root.get('defaults').exists) {
+  if (root.keys.length !== 1 && !root.get('specs').exists && !root.get('defaults').exists) {
     return root.fail('not a spec file: it must be a list of specs, or have the key specs. Move it, or exclude it with "!PATH" under specs');
   }
   const written = root.readValidKeys(specFileSchema);

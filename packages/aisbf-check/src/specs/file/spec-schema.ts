@@ -19,7 +19,7 @@ const matchers = z.record(z.string(), matcher);
 
 export const conditionsSchema = z.strictObject({
   equals: optional(z.json()).describe('The value equals this one. Use it for a map whose keys look like conditions.'),
-  matches: optional(z.string()).describe('The text matches this regular expression. Begin it with (?i) to ignore case.'),
+  matches: optional(z.string()).describe('The text matches this regular expression.'),
   contains: optional(z.json()).describe('The text has this part, the list has this item, or the map has these fields.'),
   oneOf: optional(z.array(z.json()).min(1, 'must not be empty')).describe('The value equals one of these.'),
   min: optional(z.number()).describe('The number is at least this.'),

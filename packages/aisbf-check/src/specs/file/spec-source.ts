@@ -2,7 +2,7 @@ import type { Problem } from '../../cluster-file/problem.js';
 import { problemsIn } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { Finding } from '../../cluster-file/zod-problems.js';
-import type { SourceLocation } from '../../model/spec.js';
+import type { JsonSchema, SourceLocation } from '../../model/spec.js';
 
 /** The record holds the line of every expectation, and a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
@@ -11,6 +11,8 @@ const MAX_LINE_LENGTH = 500;
 export class SpecSource {
   readonly errors: Finding[] = [];
   readonly warnings: Finding[] = [];
+  /** The schema files that its specs name, by path. Many specs may name the same one. */
+  readonly schemaFiles = new Map<string, JsonSchema>();
 
   /** @param file the path relative to the working directory, with forward slashes */
   constructor(

@@ -1,0 +1,55 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Spec } from '../../model/spec.js';
+import { type Bindings, variablesIn } from './variables.js';
+
+/** The limits hold for all specs of one cluster together, with `each` written out. */
+export const MAX_SPECS = 20_000;
+const MAX_TESTS = 200_000;
+const MAX_CHARACTERS = 50_000_000;
+
+/** The size of a value in characters, as if its variables were filled in. Filling them in first could exhaust the memory. */
+function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): number {
+  if (typeof value === 'string') {
+    const variables = variableSizes === undefined || variableSizes.size === 0 ? [] : variablesIn(value);
+    return variables.reduce((size, name) => size + (variableSizes?.get(name) ?? 0), value.length + 1);
+  }
+  if (typeof value !== 'object' || value === null) return 1;
+  return Object.entries(value).reduce((size, [key, item]) => size + sizeOf(key, variableSizes) + sizeOf(item, variableSizes), 1);
+}
+
+function testsOf({ identities, on }: Spec, { nodes, entry }: Cluster): number {
+  if (on === 'all') return identities.length * (nodes.length + (entry === undefined ? 0 : 1));
+  return identities.length * (on === 'nodes' ? nodes : on).length;
+}
+
+/** Counts what the specs of a cluster amount to, so that loading stops at the first limit. */
+export class SpecLimits {
+  private specs = 0;
+  private tests = 0;
+  private writtenCharacters = 0;
+  private loadedCharacters = 0;
+
+  constructor(private readonly cluster: Cluster) {}
+
+  /** Counts a spec before it is read. */
+  countWritten(template: unknown, bindings: Bindings): void {
+    this.specs += 1;
+    this.writtenCharacters += sizeOf(template, new Map([...bindings].map(([name, value]) => [name, sizeOf(value)])));
+  }
+
+  /** Counts a spec with its defaults and the files that it names, as the record will hold it. */
+  countLoaded(spec: Spec): void {
+    this.tests += testsOf(spec, this.cluster);
+    this.loadedCharacters += sizeOf(spec);
+  }
+
+  /** Says which limit is exceeded, if any. */
+  get exceeded(): string | undefined {
+    if (this.specs > MAX_SPECS) return `there are more than the limit of ${MAX_SPECS} specs, with each written out`;
+    if (this.tests > MAX_TESTS) return `the specs make more than the limit of ${MAX_TESTS} tests (specs x identities x nodes)`;
+    const isTooLarge = Math.max(this.writtenCharacters, this.loadedCharacters) > MAX_CHARACTERS;
+    return isTooLarge
+      ? `the specs exceed the limit of ${MAX_CHARACTERS / 1e6} MB, with each, aliases and named files written out`
+      : undefined;
+  }
+}
