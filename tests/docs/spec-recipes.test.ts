@@ -1,0 +1,33 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
+import { conditionsSchema, expectSchema, specSchema } from '../../packages/aisbf-check/src/specs/file/spec-schema.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
+import { aWorkspace } from '../cli/command-line.js';
+import { observedBriefly } from '../support/observed-briefly.js';
+
+const page = readFileSync(new URL('../../docs/specs.md', import.meta.url), 'utf8');
+const recipes = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
+
+test('the guide to specs names every key', () => {
+  const keys = [specSchema, expectSchema, conditionsSchema].flatMap(({ shape }) => Object.keys(shape));
+  expect(keys.filter((key) => !page.includes(`\`${key}\``))).toEqual([]);
+});
+
+test('its ten recipes pass on a healthy lab', { timeout: 180_000 }, async () => {
+  const script = [
+    { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
+    { when: { contains: 'as JSON' }, json: { status: 'shipped' } },
+  ];
+  await using lab = await startLab({ nodes: 2, engine: 'native', script });
+  await using place = await aWorkspace();
+  await place.write('aisbf-check.yaml', `${observedBriefly(lab.clusterFile)}specs: [specs/]\n`);
+  for (const [index, recipe] of recipes.entries()) await place.write(`specs/recipe-${index + 1}.yaml`, recipe);
+
+  const { stdout, stderr, exitCode } = await place.runWith(lab.env, 'diagnose', '--check', 'specs', '--allow', 'spends,mutates', '--json');
+  expect(stdout, stderr).not.toBe('');
+  const { specs = [] } = documentSchema.parse(JSON.parse(stdout));
+  expect(specs.flatMap(({ tests }) => tests).filter(({ status }) => status !== 'pass')).toEqual([]);
+  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(10);
+  expect(exitCode).toBe(0);
+});
