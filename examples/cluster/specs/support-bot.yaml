@@ -20,7 +20,7 @@ specs:
       contentSchema: { type: object, required: [topic], properties: { topic: { enum: [billing, shipping] } } }
 
   - name: the answer begins to stream within 3 s
-    chat: { model: "autoselect:coding-default", prompt: Greet the customer., stream: true }
+    chat: { model: beta/chat-model, prompt: Greet the customer., stream: true }
     expect: { maxFirstTokenMs: 3000, content: { length: { min: 1 } } }
 
   - name: private data stays with our own providers
@@ -39,7 +39,9 @@ specs:
     steps:
       - request: POST /dashboard/api/rotation
         json: { rotation_id: "canary-{{unique}}", config: { model_name: canary, providers: [] } }
-      - &reload { on: others, request: POST /dashboard/user/reload-config, expect: { status: [200, 500] } }
+      - on: others
+        request: POST /dashboard/user/reload-config
+        expect: { status: [200, 500] }
       - on: others
         as: probe
         request: GET /api/u/{{username}}/rotations
@@ -47,4 +49,3 @@ specs:
         expect: { json: { "keys(rotations)": { contains: "canary-{{unique}}" } } }
     cleanup:
       - request: DELETE /dashboard/api/rotation/canary-{{unique}}
-      - *reload
