@@ -78,7 +78,7 @@ export const generalEvidenceIn = oncePer(
   (responses: Responses): Responses => ({
     get: (key) => responses.get(key),
     all: () => [...responses.all()].filter(isGeneralEvidence),
-    lacks: (key) => responses.lacks?.(key) === true,
+    ...(responses.lacks && { lacks: responses.lacks.bind(responses) }),
   }),
 );
 
