@@ -1,14 +1,14 @@
-import { intersection } from 'es-toolkit';
+import { intersection, partition } from 'es-toolkit';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import { failedWith, groupedBy, passed, providersOf, servedNode, text, texts, unique } from '../look.js';
+import { count, failedWith, groupedBy, passed, providersOf, servedNode, text, texts, unique } from '../look.js';
 import { balancerSuspect, nodeSuspect } from '../make-claim.js';
 import type { JudgedCase } from '../rule.js';
 import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
 /** What the failures of a spec have in common, and its passed tests lack. */
 export interface FailureScope {
-  readonly kind: 'node' | 'answer' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
+  readonly kind: 'node' | 'differently' | 'answer' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
   readonly suspects: readonly Suspect[];
   /** Other components that separate the failures from the passed tests just as well. */
   readonly rivals?: readonly (readonly Suspect[])[];
@@ -87,6 +87,23 @@ function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefine
   return nodes.length > 0 && isAllCutOff ? { kind: 'no-response', suspects: nodes.map(nodeSuspect) } : undefined;
 }
 
+/** Whether the request succeeded, and only its content or its time missed an expectation. */
+const gotResponse = (testCase: JudgedCase): boolean =>
+  count(testCase, 'status') < 300 && failedWith(testCase, 'unmet-expectation', 'differs', 'too-slow');
+
+/** A spec may fail everywhere, while some nodes also reject or fail the request. Those nodes have a problem of their own. */
+function splitByDepth(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
+  const [answered, rejected] = partition(failures, gotResponse);
+  if (answered.length === 0 || rejected.length === 0) return undefined;
+  const scope = scopeAmongTargets(rejected, [...passes, ...answered]);
+  const answeredScope = scopeAmongTargets(answered, passes);
+  if (scope?.kind !== 'node' || answeredScope !== undefined) return undefined;
+  return [
+    { failures: rejected, scope: { ...scope, kind: 'differently' } },
+    { failures: answered, scope: undefined },
+  ];
+}
+
 /**
  * Groups the failures of a spec by what they follow.
  * @param tests all tests of the spec
@@ -94,7 +111,9 @@ function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefine
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? '';
   const passes = groupedBy(tests.filter(passed), identityOf);
-  return [...groupedBy(failures, identityOf)].map(([identity, ofIdentity]) => {
+  return [...groupedBy(failures, identityOf)].flatMap(([identity, ofIdentity]) => {
+    const split = splitByDepth(ofIdentity, passes.get(identity) ?? []);
+    if (split !== undefined) return split;
     const followsIdentity = identity !== '' && !passes.has(identity) && passes.size > 0;
     const byIdentity: FailureScope | undefined = followsIdentity
       ? { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] }
