@@ -17,6 +17,8 @@ const ENTRIES = {
   runs: 'cli/public/runs',
   'vitest/index': 'run/vitest/index',
   'vitest/gate-entry': 'run/vitest/gate-entry',
+  'vitest/runner-entry': 'run/vitest/plugin/runner-entry',
+  'vitest/spec-file-entry': 'run/vitest/plugin/spec-file-entry',
 };
 // All of licences that allow it: what is of another kind (JMESPath's is MPL) stays a package of its own.
 const BUNDLED = [

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../cli/tiny-node.js';
@@ -17,6 +18,13 @@ import { test } from 'vitest';
 
 const { document } = await clusterTests({ cluster: 'aisbf-check.yaml' });
 test('nothing is wrong', () => expectNoFindings(document));
+`;
+
+const CONFIG = `
+import { aisbfCheck } from 'aisbf-check/vitest';
+import { defineConfig } from 'vitest/config';
+
+export default defineConfig({ plugins: [aisbfCheck()] });
 `;
 
 let project: string;
@@ -47,11 +55,15 @@ test('gate shows its test cases in Vitest 3', async () => {
   expect(await readFile(join(project, 'reports', 'junit.xml'), 'utf8')).toContain('name="node-health/n1/-/-/-/-"');
 });
 
-test('a suite of their own runs in Vitest 3', async () => {
+test('a suite of their own and spec files run in Vitest 3', async () => {
   await mkdir(join(project, 'tests'));
   await writeFile(join(project, 'tests', 'cluster.test.ts'), SUITE);
+  await writeFile(join(project, 'vitest.config.ts'), CONFIG);
+  await writeFile(join(project, 'root.yaml'), '- { name: the root answers, request: GET / }');
+  await writeFile(join(project, 'aisbf-check.yaml'), `${tinyClusterFile([node])}specs: [root.yaml]\n`);
   const { stdout, exitCode } = await inProject(['vitest', 'run', '--reporter=verbose']);
   expect(stdout).toContain('node-health/n1/-/-/-/-');
+  expect(stripVTControlCharacters(stdout)).toContain('root.yaml > the root answers > on n1');
   expect(exitCode).toBe(0);
 });
 

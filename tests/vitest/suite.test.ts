@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { startFakeAisbf } from 'fake-aisbf';
 import { afterEach, beforeEach, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
@@ -104,7 +105,7 @@ test('a request of a test carries the token, is recorded without it, and changes
   expect(responses.map(({ status }) => status)).toEqual([200, 200, 403]);
   expect(responses[0]?.json()).toEqual({ status: 'ok' });
   expect(await nodes[0]?.request('/mine')).toMatchObject({ status: 401 });
-  await expect(nodes[0]?.request('POST /mine')).rejects.toThrow('only GET');
+  await expect(nodes[0]?.request('POST /mine')).rejects.toThrow('runs only as the dedicated test user');
   await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow("the nearest is 'ops'");
   const record = await readRecord(path);
   expect(record.observations.at(-1)?.question).toMatchObject({ path: '/mine' });
@@ -112,6 +113,37 @@ test('a request of a test carries the token, is recorded without it, and changes
   expect(await readFile(path, 'utf8')).not.toContain(TINY_TOKEN);
   const titles = ({ findings }: typeof document) => findings.map(({ title }) => title);
   expect(titles(assess(record, allChecks, { now: new Date() }).document)).toEqual(titles(document));
+});
+
+test('a request with another method follows the rules for specs', async () => {
+  await using node = await startFakeAisbf();
+  const identities = `[{ id: ops, kind: global, token: "\${OPS}" }, { id: probe, kind: user, username: alice, harness: true, token: "\${PROBE}" }]`;
+  await writeFile(join(folder, 'aisbf-check.yaml'), `name: fake\nnodes: [{ id: n1, url: "${node.url}" }]\nidentities: ${identities}\n`);
+  const record = join(folder, 'run.ndjson');
+  const requestWith = async (allow: SuiteOptions['allow']) => {
+    const env = { OPS: node.globalToken, PROBE: node.user.token };
+    const [first] = (await call('a', { env, allow, record, checks: ['same-version'], run: 'own' })).nodes;
+    return first?.request ?? expect.unreachable();
+  };
+  const line = 'POST /api/v1/chat/completions';
+  const json = { model: 'alpha/chat-model', messages: [{ role: 'user', content: 'hi' }] };
+
+  const readOnly = await requestWith([]);
+  await expect(readOnly(line, { as: 'ops', json })).rejects.toThrow('Please allow spends');
+  await expect(readOnly(line, { as: 'ops', json, effect: 'read' })).rejects.toThrow('its effect is always spends');
+  await expect(readOnly('DELETE /x', { as: 'probe' })).rejects.toThrow('Please allow mutates');
+  expect(await readOnly('/version', { headers: { authorization: 'Bearer wrong' } })).toMatchObject({ status: 403 });
+  expect(node.requests()).toEqual([]);
+
+  const request = await requestWith(['spends', 'mutates']);
+  await expect(request('DELETE /x', { as: 'probe' })).rejects.toThrow('production');
+  expect((await request(line, { as: 'ops', json })).json()).toHaveProperty('choices');
+  expect((await readRecord(record)).ended?.spent.completions).toBe(1);
+  node.behave({ kind: 'status', status: 500 });
+  expect((await request(line, { as: 'ops', json })).status).toBe(500);
+  const calls = node.requests().length;
+  await expect(request(line, { as: 'ops', json })).rejects.toThrow('Failed to send');
+  expect(node.requests()).toHaveLength(calls);
 });
 
 test('the run and the requests of its tests have one budget', async () => {

@@ -26,10 +26,10 @@ export interface Compared {
   readonly narrowedTo: Narrowed;
 }
 
-const judged = async (path: string, checks: readonly Check[], { cwd }: Io): Promise<Assessment> =>
+const judged = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
-async function lastGreen({ cluster, checks, known, narrowedTo }: Compared, io: Io): Promise<Baseline> {
+async function lastGreen({ cluster, checks, known, narrowedTo }: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline> {
   // One that was allowed less has looked at less: it is taken if there is no other.
   const sawAsMuch = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((effect) => start.cluster.allow.includes(effect));
@@ -52,7 +52,7 @@ async function lastGreen({ cluster, checks, known, narrowedTo }: Compared, io: I
  * The run whose findings are known, as `--baseline` names it.
  * @throws {UsageError} where there is none
  */
-export async function readBaseline(option: string | undefined, compared: Compared, io: Io): Promise<Baseline | undefined> {
+export async function readBaseline(option: string | undefined, compared: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline | undefined> {
   if (option === undefined) return undefined;
   if (option === LAST_GREEN) return lastGreen(compared, io);
   const { document } = await judged(option, compared.checks, io);

@@ -1,15 +1,14 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { Check } from '../checks/core/check.js';
 import { addressesOf, isSameCluster } from '../cluster-file/addresses.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase } from '../diagnose/rule.js';
-import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { RunRecord } from '../record/events.js';
 import { terminalText } from '../report/terminal-text.js';
 import { plural } from '../report/words.js';
 import { assess } from '../run/assess.js';
+import { onlyCases } from '../run/only-cases.js';
 import { runChecks, subjectOf } from '../run/run-checks.js';
 import { UsageError } from './exit-codes.js';
 import { onInterrupt } from './interrupt.js';
@@ -33,12 +32,6 @@ export function replayText(cases: readonly ReplayedCase[]): string {
   const fixed = cases.filter(({ outcome }) => outcome === 'fixed').length;
   return `${[...lines, '', `${fixed} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
 }
-
-/** The same checks with no test cases but these; those that have none of them are left out. */
-const onlyCases = (checks: readonly Check[], wanted: ReadonlySet<CaseId>): readonly Check[] =>
-  checks
-    .filter(({ id }) => [...wanted].some((one) => one.startsWith(`${id}/`)))
-    .map((check) => ({ ...check, cells: (ctx) => check.cells(ctx).filter((testCase) => wanted.has(caseId(testCase))) }));
 
 /** Options of `replay`. */
 export interface ReplayOptions {

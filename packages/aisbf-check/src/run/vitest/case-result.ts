@@ -1,7 +1,9 @@
-import type { RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { repeatCommand } from '../../report/repeat.js';
+import { terminalText } from '../../report/terminal-text.js';
+import type { TestOutcome } from './test-outcome.js';
 
 /** The result of one test case, as a Vitest test shows it: plain data, for it travels between processes. */
 export interface CaseResult {
@@ -13,10 +15,22 @@ export interface CaseResult {
   readonly command?: string | undefined;
 }
 
-/** The results of a judged run. Test cases that are not applicable have none. */
-export const caseResults = (view: RunView): readonly CaseResult[] =>
-  view.cells.flatMap((judged) => {
-    const { status, code, reason } = judged.verdict;
-    if (status === 'not-applicable') return [];
-    return [{ id: judged.id, status, code, reason, command: status === 'pass' ? undefined : repeatCommand(judged, view) }];
-  });
+/** A test case that is not applicable has no result. */
+export function caseResult(judged: JudgedCase, view: RunView): CaseResult | undefined {
+  const { status, code, reason } = judged.verdict;
+  if (status === 'not-applicable') return undefined;
+  return { id: judged.id, status, code, reason, command: status === 'pass' ? undefined : repeatCommand(judged, view) };
+}
+
+/** The results of a judged run. */
+export const caseResults = (view: RunView): readonly CaseResult[] => view.cells.flatMap((judged) => caseResult(judged, view) ?? []);
+
+export const withRepeatCommand = (message: string, command: string | undefined): string =>
+  terminalText(command === undefined ? message : `${message}\nRepeat it with:\n${command}`);
+
+/** The outcome that follows from the status alone: `fail` and `unknown` fail the test, and `not-evaluated` skips it. */
+export function plainOutcome({ status, code, reason, command }: CaseResult): TestOutcome {
+  if (status === 'pass') return { state: 'passed', message: '' };
+  if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };
+  return { state: status === 'fail' ? 'failed' : 'broken', message: withRepeatCommand(`${status} (${code}): ${reason}`, command) };
+}

@@ -1,23 +1,20 @@
-import { expect } from 'vitest';
+// A Vitest configuration imports this module too. It cannot load `vitest` if it is CommonJS, so nothing here imports that at the top.
 import type { RunChecksOptions, RunChecksResult } from '../run-checks.js';
-import { type ClusterTestsOptions, onRerunOf, type SuiteOptions } from './options.js';
-import { sessionFolder } from './session-folder.js';
-import { planSuite } from './suite-plan.js';
-import { runForSuite } from './suite-run.js';
-import { defineSuiteTests } from './suite-tests.js';
-import { type TestNode, testNodes } from './test-nodes.js';
+import type { ClusterTestsOptions, SuiteOptions } from './options.js';
+import type { TestNode } from './test-nodes.js';
 
 export type { BuiltInCheckName } from './check-names.js';
 export { expectNoFindings } from './expect-no-findings.js';
 export type { NodeResponse } from './node-response.js';
+export type { AisbfCheckOptions } from './plugin/options.js';
+export { aisbfCheck } from './plugin/plugin.js';
+export type { RequestOptions } from './spec-request.js';
 export type { ClusterTestsOptions, RunChecksOptions, RunChecksResult, SuiteOptions, TestNode };
 
 export interface ClusterTestsResult extends RunChecksResult {
   /** For assertions of one's own on every node. */
   readonly nodes: readonly TestNode[];
 }
-
-const say = (text: string): void => void process.stderr.write(text);
 
 /**
  * Probes the cluster once, and defines a test for each finding, then one for each test case. Await it at the top of a test file, or in an async
@@ -31,15 +28,6 @@ const say = (text: string): void => void process.stderr.write(text);
  * @throws {ClusterFileError} where the cluster file cannot be used
  */
 export async function clusterTests<Own extends string = never>(options: SuiteOptions<Own> = {}): Promise<ClusterTestsResult> {
-  const { env } = process;
-  const onRerun = onRerunOf(options, env);
-  const plan = await planSuite(options);
-  const run = await runForSuite(plan, {
-    folder: sessionFolder(env, say),
-    testFile: expect.getState().testPath ?? '',
-    onRerun: env['VITEST_MODE'] === 'WATCH' ? onRerun : undefined,
-    say,
-  });
-  defineSuiteTests(plan, run.result, options.names);
-  return { ...run.result, nodes: testNodes(plan, run) };
+  const { defineClusterTests } = await import('./cluster-tests.js');
+  return defineClusterTests(options);
 }

@@ -1,8 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isMainThread } from 'node:worker_threads';
-import { afterAll } from 'vitest';
 import { messageOf } from '../../record/record-error.js';
 
 /** When a process began, so that a later one of the same number is not taken for it; empty where the system does not say. */
@@ -37,10 +35,17 @@ function clearOld(folder: string): void {
   }
 }
 
-/** The folder that all workers of this Vitest process share. Without a writable cache it is a temporary one of this call alone. */
-export function sessionFolder(env: Readonly<Record<string, string | undefined>>, say: (text: string) => void): string {
-  // A worker is a child process of Vitest, or a thread in it.
-  const pid = isMainThread ? process.ppid : process.pid;
+export interface SessionOwner {
+  /** The id of Vitest's main process. */
+  readonly pid: number;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly say: (text: string) => void;
+  /** Registers the removal of a temporary folder. */
+  readonly onEnd: (remove: () => void) => void;
+}
+
+/** The folder that all parts of this Vitest process share. Without a writable cache it is a temporary one of this call alone. */
+export function sessionFolder({ pid, env, say, onEnd }: SessionOwner): string {
   try {
     const all = join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'aisbf-check', 'suites');
     const folder = join(all, `${pid}-${beganAt(pid)}`);
@@ -50,7 +55,7 @@ export function sessionFolder(env: Readonly<Record<string, string | undefined>>,
   } catch (error) {
     say(`Failed to share the run with other test files: ${messageOf(error)}. Please set XDG_CACHE_HOME to a writable folder.\n`);
     const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-suite-'));
-    afterAll(() => rmSync(folder, { recursive: true, force: true }));
+    onEnd(() => rmSync(folder, { recursive: true, force: true }));
     return folder;
   }
 }

@@ -3,18 +3,20 @@ import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, tru
 import { dirname, join, resolve } from 'node:path';
 import { lock } from 'proper-lockfile';
 import { z } from 'zod';
-import type { Observed, RunEnded, RunEvent, RunRecord } from '../../record/events.js';
+import type { Observation } from '../../model/observation.js';
+import type { RunEvent, RunRecord, Spent } from '../../record/events.js';
 import { makeFolder } from '../../record/make-folder.js';
 import { readRecord } from '../../record/reader.js';
 import { RecordWriter } from '../../record/writer.js';
+import { addSpent, NOTHING_SPENT } from './session-run.js';
 
 const usageSchema = z.object({
   /** The calls of `clusterTests` that got this run. */
   callers: z.array(z.string()),
   /** The files that they named as `record`. */
   records: z.array(z.string()),
-  /** Requests that tests sent after the run. */
-  requests: z.number(),
+  /** What tests and their retries sent after the run. */
+  spent: z.object({ requests: z.number(), completions: z.number(), tokens: z.number().exactOptional(), cost: z.number().exactOptional() }),
 });
 type Usage = z.infer<typeof usageSchema>;
 
@@ -62,27 +64,43 @@ export class StoredRun {
   }
 
   resetUsage(): void {
-    this.#save({ callers: [], records: [], requests: 0 });
+    this.#save({ callers: [], records: [], spent: NOTHING_SPENT });
   }
 
   /** Notes a caller, and writes the record that it asks for. */
   addCaller(caller: string, record: string | undefined): void {
-    const { callers, records, requests } = this.usage;
+    const { callers, records, spent } = this.usage;
     if (record !== undefined && !records.includes(resolve(record))) {
       makeFolder(dirname(record));
       copyFileSync(records[0] ?? this.#record, record);
       records.push(resolve(record));
     }
-    this.#save({ callers: [...callers, caller], records, requests });
+    this.#save({ callers: [...callers, caller], records, spent });
   }
 
-  /** Counts what a test sent, and adds it to every record, whose last line is replaced by `ended`. */
-  addRequests(count: number, observed: Observed, ended: RunEnded): void {
+  /** What the run and everything after it have sent. */
+  spentWith({ ended }: RunRecord): Spent {
+    return addSpent(this.usage.spent, ended?.spent);
+  }
+
+  /** Counts what a test sent after the run, and adds it to every record, whose last line is replaced. */
+  addLater(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
     const { usage } = this;
-    this.#save({ ...usage, requests: usage.requests + count });
+    this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
+    const observations = sent.map((observation, index) => {
+      // A key of its own keeps it from replacing the response that a check was judged on.
+      const question = { ...observation.question, key: `${observation.question.key}-later-${usage.spent.requests}-${index}` };
+      const round = (run.observations.at(-1)?.round ?? 0) + 1;
+      return { ...observation, question, round, atMs: Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at)) };
+    });
+    const last = observations.at(-1);
+    if (last === undefined) return;
+    const durationMs = last.atMs + last.durationMs;
+    const ended: RunEvent = { ...run.ended, type: 'run-ended', at: last.at, durationMs, spent: this.spentWith(run) };
+    const events = [...observations.map((observation): RunEvent => ({ type: 'observed', observation })), ended];
     for (const path of usage.records) {
       truncateSync(path, readFileSync(path).lastIndexOf('\n', -2) + 1);
-      appendFileSync(path, `${JSON.stringify(observed)}\n${JSON.stringify(ended)}\n`);
+      appendFileSync(path, events.map((event) => `${JSON.stringify(event)}\n`).join(''));
     }
   }
 

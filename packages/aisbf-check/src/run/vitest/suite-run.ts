@@ -2,11 +2,11 @@ import { pick } from 'es-toolkit';
 import { secretsOf } from '../../probe/tokens.js';
 import type { RunEvent, RunRecord } from '../../record/events.js';
 import { assess } from '../assess.js';
-import { type RunChecksResult, runChecks, selectionOf } from '../run-checks.js';
+import { type RunChecksResult, selectionOf } from '../run-checks.js';
 import type { OnRerun } from './options.js';
+import { followUpOptions, runInSession, type SessionRunOptions } from './session-run.js';
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
-import { withCleanupOnInterrupt } from './worker-interrupt.js';
 
 /** Where and by whom `clusterTests` is called. */
 export interface Call {
@@ -21,6 +21,7 @@ export interface Call {
 export interface SuiteRun {
   readonly result: RunChecksResult;
   readonly stored: StoredRun;
+  readonly folder: string;
 }
 
 /** Two runs of the same key send the same probes with the same tokens. Only its digest is stored. */
@@ -45,23 +46,13 @@ async function reusable(stored: StoredRun, caller: string, { onRerun, say }: Cal
   return record;
 }
 
-async function probe({ subject, runOptions }: SuitePlan, stored: StoredRun): Promise<RunChecksResult> {
+async function probe({ subject, runOptions }: SuitePlan, stored: StoredRun, folder: string): Promise<RunChecksResult> {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
     runOptions.onEvent?.(event);
   };
-  const result = await withCleanupOnInterrupt(subject.cluster, ({ signal, onTestData }) =>
-    runChecks({
-      ...runOptions,
-      onEvent,
-      signal: AbortSignal.any([signal, runOptions.signal].filter((given) => given !== undefined)),
-      onTestData(event) {
-        onTestData?.(event);
-        runOptions.onTestData?.(event);
-      },
-    }),
-  );
+  const result = await runInSession(folder, { ...runOptions, cluster: subject.cluster, onEvent });
   stored.keep(events);
   return result;
 }
@@ -77,8 +68,25 @@ export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
     const record = await reusable(stored, caller, call);
-    const result = record === undefined ? await probe(plan, stored) : judge(record, plan);
+    const result = record === undefined ? await probe(plan, stored, call.folder) : judge(record, plan);
     stored.addCaller(caller, result.recordPath);
-    return { result, stored };
+    return { result, stored, folder: call.folder };
+  });
+}
+
+/**
+ * Runs something after the suite's run, within what is left of its budget. Such runs of all files go one at a time, which is within any
+ * limit of concurrency.
+ */
+export function runFollowUp(
+  { subject, runOptions }: SuitePlan,
+  { result: { view }, stored, folder }: SuiteRun,
+  choose: (options: SessionRunOptions) => SessionRunOptions,
+): Promise<RunChecksResult> {
+  return stored.locked(async () => {
+    const spent = stored.spentWith(view.record);
+    const result = await runInSession(folder, choose(followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent)));
+    stored.addLater(view.record, result.view.record.observations, result.view.record.ended?.spent);
+    return result;
   });
 }

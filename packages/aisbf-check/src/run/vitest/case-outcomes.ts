@@ -1,0 +1,104 @@
+import { resolve } from 'node:path';
+import { failsRun } from '../../diagnose/exit-code.js';
+import type { JudgedCase } from '../../diagnose/rule.js';
+import type { CaseId } from '../../model/case-id.js';
+import type { Finding } from '../../model/finding.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
+import { SPECS_CHECK, type Spec } from '../../model/spec.js';
+import type { SpecKind } from '../../model/spec-result.js';
+import type { Severity } from '../../model/test-case.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { Assessment } from '../../report/assessment.js';
+import { waivedWords } from '../../report/finding-text.js';
+import { isSpecCase, specOf } from '../../report/specs/spec-cases.js';
+import { failureDetails } from '../../report/specs/spec-failures.js';
+import { terminalText } from '../../report/terminal-text.js';
+import { caseDetails } from './allure-details.js';
+import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
+import type { TestOutcome } from './test-outcome.js';
+
+export interface OutcomeOptions {
+  readonly failOn?: Severity | undefined;
+  /** The details for Allure take longer than all the rest, so they are made only for its reporter. */
+  readonly withAllure: boolean;
+  /** Vitest prints a code frame only for a file that it has loaded. Without the plugin, the outcome must bring its own. */
+  readonly withCodeFrame?: boolean;
+}
+
+const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly verdict: TestResult<SpecKind> } => isSpecCase(judged);
+
+export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
+
+/** Turns the results of a run into the outcomes of Vitest tests. */
+export class CaseOutcomes {
+  readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
+  /** Only the findings of the document say that the baseline has them too. */
+  readonly #findings: ReadonlyMap<string, Finding>;
+
+  constructor(
+    readonly assessment: Assessment,
+    readonly options: OutcomeOptions,
+  ) {
+    this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
+    this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
+  }
+
+  resultOf(id: CaseId): TestResult | undefined {
+    return this.#cases.get(id)?.verdict;
+  }
+
+  /** The providers at which a call of that test case failed. */
+  failedProvidersOf(id: CaseId): readonly string[] {
+    const judged = this.#cases.get(id);
+    return (judged !== undefined && hasSpecResult(judged) ? judged.verdict.data.failedProviders : undefined) ?? [];
+  }
+
+  outcomeOf(id: CaseId): TestOutcome {
+    const judged = this.#cases.get(id);
+    if (judged === undefined) return NOT_IN_RUN;
+    const spec = specOf(judged, this.assessment.view);
+    const result =
+      hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged);
+    return this.options.withAllure ? { ...result, allure: caseDetails(judged, this.assessment) } : result;
+  }
+
+  #checkOutcome(judged: JudgedCase): TestOutcome {
+    const result = caseResult(judged, this.assessment.view);
+    return result === undefined ? { state: 'skipped', message: terminalText(judged.verdict.reason) } : plainOutcome(result);
+  }
+
+  #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
+    const { status, flaky, data } = result;
+    const { expectedJson, receivedJson, latencyMs: durationMs } = data;
+    const reason = terminalText(result.reason);
+    if (status === 'pass') return { state: 'passed', message: '', durationMs, flaky: flaky === true ? reason : undefined };
+    if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
+    const excuse = this.#excuseFor(judged, spec);
+    if (excuse !== undefined) return { state: 'skipped', message: `${terminalText(excuse)}: ${reason}` };
+    const { file, at, frame, command } = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
+    return {
+      state: status === 'fail' ? 'failed' : 'broken',
+      message: withRepeatCommand(status === 'fail' ? reason : `no result: ${reason}`, command),
+      position: { file: resolve(file), line: at.line, column: at.column },
+      codeFrame: this.options.withCodeFrame === true ? frame : undefined,
+      diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
+      durationMs,
+    };
+  }
+
+  #isSkipped({ status, code, data }: TestResult<SpecKind>): boolean {
+    if (status === 'not-applicable' || code === 'skipped-by-spec') return true;
+    const lacksPermission = status === 'not-evaluated' && data.because === 'effect-not-allowed';
+    return lacksPermission && this.assessment.view.ctx.cluster.require?.includes(SPECS_CHECK) !== true;
+  }
+
+  /** Says why a spec that did not pass would not fail `gate`, if that is so. */
+  #excuseFor({ id, verdict }: JudgedCase, spec: Spec): string | undefined {
+    const { failOn } = this.options;
+    const causes = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
+    if (verdict.status === 'fail' && spec.severity === 'warning' && failOn !== 'warning') return 'warning';
+    const [cause] = causes;
+    if (cause === undefined || causes.some((finding) => failsRun(finding, failOn))) return undefined;
+    return cause.waived === null ? 'warning' : `waived ${waivedWords(cause.waived)}`;
+  }
+}

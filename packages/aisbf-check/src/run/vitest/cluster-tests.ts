@@ -1,0 +1,28 @@
+import { isMainThread } from 'node:worker_threads';
+import { afterAll, expect } from 'vitest';
+import type { RunChecksResult } from '../run-checks.js';
+import { onRerunOf, type SuiteOptions } from './options.js';
+import { sessionFolder } from './session-folder.js';
+import { planSuite } from './suite-plan.js';
+import { runForSuite } from './suite-run.js';
+import { defineSuiteTests } from './suite-tests.js';
+import { type TestNode, testNodes } from './test-nodes.js';
+
+const say = (text: string): void => void process.stderr.write(text);
+
+/** Does the work of `clusterTests`, in a worker of Vitest. */
+export async function defineClusterTests(options: SuiteOptions<string>): Promise<RunChecksResult & { nodes: readonly TestNode[] }> {
+  const { env } = process;
+  const onRerun = onRerunOf(options, env);
+  const plan = await planSuite(options);
+  // A worker is a child process of Vitest, or a thread in it.
+  const pid = isMainThread ? process.ppid : process.pid;
+  const run = await runForSuite(plan, {
+    folder: sessionFolder({ pid, env, say, onEnd: afterAll }),
+    testFile: expect.getState().testPath ?? '',
+    onRerun: env['VITEST_MODE'] === 'WATCH' ? onRerun : undefined,
+    say,
+  });
+  defineSuiteTests(plan, run, options.names);
+  return { ...run.result, nodes: testNodes(plan, run) };
+}

@@ -1,0 +1,28 @@
+import type { TestContext } from 'vitest';
+import type { TestOutcome } from './test-outcome.js';
+
+/** Makes an error whose only stack frame is the position in the spec file: the line of this file that throws it helps nobody. */
+export function errorOf({ state, message, position, codeFrame, diff }: TestOutcome): Error {
+  const error = new Error(message);
+  // Allure shows an AssertionError as failed, and any other error as broken.
+  error.name = state === 'failed' ? 'AssertionError' : 'Error';
+  // Vitest would read a line of the message that begins with "at" as a stack frame.
+  const heading = `${error.name}: ${message.replaceAll('\n', ' ')}`;
+  error.stack = position === undefined ? heading : `${heading}\n    at ${position.file}:${position.line}:${position.column}`;
+  if (codeFrame !== undefined) Object.assign(error, { codeFrame });
+  if (diff === undefined) return error;
+  return Object.assign(error, { showDiff: true, expected: JSON.parse(diff.expected), actual: JSON.parse(diff.actual) });
+}
+
+/** Vitest sets the duration after the last hook, and has no API to replace it. So the property ignores that assignment. */
+function showDuration({ task }: TestContext, durationMs: number): void {
+  if (task.result === undefined) return;
+  Object.defineProperty(task.result, 'duration', { get: () => durationMs, set: () => undefined, enumerable: true, configurable: true });
+}
+
+/** Ends the running test as the outcome says. */
+export function endTest(outcome: TestOutcome, context: TestContext): void {
+  if (outcome.durationMs !== undefined) showDuration(context, outcome.durationMs);
+  if (outcome.state === 'skipped') context.skip(outcome.message);
+  if (outcome.state !== 'passed') throw errorOf(outcome);
+}

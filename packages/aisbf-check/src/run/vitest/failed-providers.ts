@@ -1,0 +1,31 @@
+import { createHash } from 'node:crypto';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { FailedCall } from '../../probe/harm.js';
+
+/** A released node forgets the failures of a provider after its cooldown. */
+const COOLDOWN_MS = 300_000;
+
+const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.number() });
+
+/** The calls that failed at a provider, in a file that all runs of one Vitest process share. */
+export class FailedProviders {
+  readonly #file: string;
+
+  constructor(folder: string, { name }: Pick<Cluster, 'name'>) {
+    this.#file = join(folder, `failed-providers-${createHash('sha256').update(name).digest('hex').slice(0, 32)}.ndjson`);
+  }
+
+  add(calls: readonly FailedCall[], atMs = Date.now()): void {
+    if (calls.length > 0) appendFileSync(this.#file, calls.map((call) => `${JSON.stringify({ ...call, atMs })}\n`).join(''));
+  }
+
+  /** Gives the failures that the nodes may still count. */
+  recent(nowMs = Date.now()): readonly FailedCall[] {
+    const lines = existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n').slice(0, -1) : [];
+    const entries = lines.map((line) => entrySchema.parse(JSON.parse(line)));
+    return entries.filter(({ atMs }) => nowMs - atMs < COOLDOWN_MS).map(({ atMs: _, ...call }) => call);
+  }
+}

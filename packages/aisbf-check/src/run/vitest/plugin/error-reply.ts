@@ -1,0 +1,17 @@
+import { resolve } from 'node:path';
+import { ClusterFileError } from '../../../cluster-file/problem.js';
+import { messageOf } from '../../../record/record-error.js';
+import { terminalText } from '../../../report/terminal-text.js';
+import type { Position } from '../test-outcome.js';
+import type { Reply } from './protocol.js';
+
+/** The message lists every mistake, and the first one gets the code frame. A mistake outside the specs gets none: it may be a pasted secret. */
+function firstSpecMistake(error: unknown): Position | undefined {
+  const problem = error instanceof ClusterFileError ? error.problems[0] : undefined;
+  return problem?.file === undefined ? undefined : { file: resolve(problem.file), line: problem.line, column: problem.column };
+}
+
+export const errorReply = (error: unknown): Reply => ({
+  type: 'error',
+  error: { state: 'broken', message: terminalText(messageOf(error)), position: firstSpecMistake(error) },
+});

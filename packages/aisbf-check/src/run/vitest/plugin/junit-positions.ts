@@ -1,0 +1,34 @@
+import type { RunnerTask } from 'vitest';
+import type { Vitest } from 'vitest/node';
+
+/** The methods of Vitest's `JUnitReporter` that write a test case. */
+interface JUnitWriter {
+  writeTasks(tasks: RunnerTask[], filename: string): Promise<void>;
+  writeElement(name: string, attributes: Record<string, unknown>, children: () => Promise<void>): Promise<void>;
+}
+
+const isJUnitWriter = (reporter: unknown): reporter is JUnitWriter =>
+  typeof reporter === 'object' && reporter !== null && 'writeTasks' in reporter && 'writeElement' in reporter;
+
+function addPositions(writer: JUnitWriter): void {
+  const writeTasks = writer.writeTasks.bind(writer);
+  const writeElement = writer.writeElement.bind(writer);
+  let position = {};
+  writer.writeElement = (name, attributes, children) =>
+    writeElement(name, name === 'testcase' ? { ...attributes, ...position } : attributes, children);
+  writer.writeTasks = async (tasks, filename) => {
+    for (const task of tasks) {
+      const { specLine } = task.meta;
+      const line = task.result?.errors?.[0]?.stacks?.[0]?.line ?? specLine;
+      position = specLine === undefined ? {} : { file: filename, line };
+      await writeTasks([task], filename);
+    }
+  };
+}
+
+/** Gives the test cases of specs the attributes `file` and `line`. Vitest's JUnit reporter has no option or hook for a line. */
+export function addJUnitPositions(vitest: Vitest): void {
+  const reporters: unknown = Reflect.get(vitest, 'reporters');
+  if (!Array.isArray(reporters)) return;
+  for (const writer of reporters.filter(isJUnitWriter)) addPositions(writer);
+}

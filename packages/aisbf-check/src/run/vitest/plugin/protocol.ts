@@ -1,0 +1,68 @@
+import type { CaseId } from '../../../model/case-id.js';
+import type { CaseTest, FindingTest, Position, TestOutcome } from '../test-outcome.js';
+import type { AisbfCheckOptions } from './options.js';
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    aisbfCheck: {
+      /** The socket on which the plugin answers the requests of spec files. */
+      readonly socket: string;
+      /** Vitest's option of that name. Reporters print a location in the name of every test that has one. */
+      readonly includeTaskLocation: boolean;
+    };
+  }
+
+  interface TaskMeta {
+    /** The line of the spec's name in its file. */
+    specLine?: number;
+  }
+}
+
+/** A spec file that Vitest is about to run, and the filters that apply to it. */
+export interface SelectedFile {
+  readonly file: string;
+  readonly namePattern?: RegExp | undefined;
+  /** The lines of `specs/a.yaml:12`. */
+  readonly lines?: readonly number[] | undefined;
+}
+
+/** What the runner process does in one run of Vitest. */
+export interface RunJob {
+  readonly options: AisbfCheckOptions<string>;
+  readonly sessionFolder: string;
+  readonly withAllure: boolean;
+  readonly isWatching: boolean;
+  /** In the order in which Vitest reports them. It is empty for `vitest list`, so nothing is sent. */
+  readonly files: readonly SelectedFile[];
+}
+
+/** The tests of one spec. */
+export interface SpecSuite {
+  readonly name: string;
+  readonly location: Omit<Position, 'file'>;
+  readonly tests: readonly CaseTest[];
+}
+
+/** The tests of one spec file. */
+export interface FileTests {
+  /** Each finding of a run is in one file. */
+  readonly findings: readonly FindingTest[];
+  readonly specs: readonly SpecSuite[];
+}
+
+/** What a worker asks for. */
+export type WorkerRequest =
+  | { readonly type: 'tests'; readonly file: string }
+  | { readonly type: 'retry'; readonly cases: readonly CaseId[]; readonly retryNumber: number };
+
+export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
+
+export type Reply =
+  | { readonly type: 'tests'; readonly tests: FileTests }
+  | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
+  /** The notices are the lines to print before the first test. */
+  | { readonly type: 'run'; readonly notices: readonly string[] }
+  | { readonly type: 'error'; readonly error: TestOutcome };
+
+/** The message that ends a run early. It gets no reply. */
+export const CANCEL = 'cancel';

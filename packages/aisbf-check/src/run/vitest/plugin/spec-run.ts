@@ -1,0 +1,109 @@
+import { groupBy, partition, sumBy } from 'es-toolkit';
+import { readBaseline } from '../../../cli/baseline.js';
+import { idsOf, narrowedBy, type Selected } from '../../../cli/select.js';
+import { SPECS_CHECK } from '../../../model/spec.js';
+import type { Document } from '../../../report/document.js';
+import { findingHeadline } from '../../../report/finding-text.js';
+import { styleOf } from '../../../report/style.js';
+import { terminalText } from '../../../report/terminal-text.js';
+import { onlyCases } from '../../only-cases.js';
+import { type Subject, subjectOf } from '../../run-checks.js';
+import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
+import { findingTests } from '../finding-tests.js';
+import { createRetry } from '../retries.js';
+import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
+import { named } from '../suite-plan.js';
+import type { FindingTest, Retry } from '../test-outcome.js';
+import type { FileTests, RunJob } from './protocol.js';
+import { type ListedSpec, listSpecs, selectTests } from './selected-tests.js';
+
+/** The results of one run of Vitest, which all spec files share. */
+export interface SpecRun {
+  /** The lines to print before the first test. */
+  readonly notices: readonly string[];
+  readonly testsOf: (file: string) => FileTests;
+  readonly retry: Retry;
+}
+
+const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
+
+/** Narrows the run to the selected tests. Only a run of all specs includes the checks of the options. */
+function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: readonly ListedSpec[], { options }: RunJob): Selected {
+  const wanted = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => named('check', id, checks));
+  const isWhole = countTests(selected) === countTests(all);
+  const [included, skipped] = partition(checks, (check) => check.id === SPECS_CHECK || (isWhole && wanted.includes(check)));
+  if (isWhole) return { checks: included, skipped: idsOf(skipped) };
+  const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
+  return { checks: onlyCases(included, cases), skipped: idsOf(skipped), specs: selected.map(({ spec }) => spec.name) };
+}
+
+/** The checks beside the specs have no tests of their own, so a required one without a result would go unnoticed. */
+const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTest[] =>
+  inconclusive
+    .filter(({ check }) => check !== SPECS_CHECK)
+    .map(({ check, reason, hint }) => ({
+      name: `the check ${check} has a result`,
+      outcome: { state: 'broken', message: terminalText(`no result: ${reason}\n${hint}`) },
+      cases: [],
+    }));
+
+/** Findings open the first file. In watch mode they open a file that they concern, so that saving the repaired file takes them away. */
+function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWatching }: RunJob): string {
+  const explained = new Set(isWatching ? cases : []);
+  return (selected.find(({ tests }) => tests.some(({ id }) => explained.has(id))) ?? selected[0])?.file ?? '';
+}
+
+function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOutcomes): FileTests['specs'] {
+  return specs
+    .filter((listed) => listed.file === file)
+    .map(({ spec, name, tests }) => ({
+      name,
+      location: { line: spec.at.line, column: spec.at.column },
+      tests: tests.map((listedTest) => ({ ...listedTest, outcome: outcomes?.outcomeOf(listedTest.id) ?? NOT_IN_RUN })),
+    }));
+}
+
+/**
+ * Loads the cluster file and its specs, and runs the tests that Vitest has selected.
+ * @throws before anything is sent, if a file or an option has a mistake
+ */
+export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRun> {
+  const { options, sessionFolder, withAllure } = job;
+  const { allow, proxy, record, failOn, timeoutMs } = options;
+  const warnings: string[] = [];
+  const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
+  const subject = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
+  const { cluster, checks } = subject;
+  const all = listSpecs(subject);
+  if (all.length === 0)
+    throw new Error(`Failed to find a spec: ${options.cluster} names none. Please add the line "specs: [specs/]", and a spec file there.`);
+  const selected = selectTests(all, job.files);
+  const narrowed = narrow(subject, all, selected, job);
+  if (selected.length === 0)
+    return { notices: warnings, testsOf: (file) => ({ findings: [], specs: suitesOf(all, file) }), retry: async () => [] };
+
+  const compared = { cluster, checks, known: checks, narrowedTo: narrowedBy(narrowed, undefined) };
+  const baseline = await readBaseline(options.baseline, compared, { cwd: process.cwd() });
+  const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
+  const result = await runInSession(sessionFolder, runOptions);
+  const outcomes = new CaseOutcomes(result, { failOn, withAllure });
+  const findings = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
+    fileFor(finding, selected, job),
+  );
+  const headlines = result.document.findings.map((finding) => terminalText(findingHeadline(finding, styleOf(false), Infinity)));
+
+  let spent = addSpent(NOTHING_SPENT, result.view.record.ended?.spent);
+  const retry = createRetry(outcomes, async (cases) => {
+    const again = await runInSession(sessionFolder, {
+      ...followUpOptions(runOptions, result.view, spent),
+      checks: onlyCases(checks, cases),
+    });
+    spent = addSpent(spent, again.view.record.ended?.spent);
+    return again;
+  });
+  return {
+    notices: [...warnings, ...headlines],
+    testsOf: (file) => ({ findings: findings[file] ?? [], specs: suitesOf(all, file, outcomes) }),
+    retry,
+  };
+}

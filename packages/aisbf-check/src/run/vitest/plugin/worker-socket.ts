@@ -1,0 +1,35 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Reply, WorkerRequest } from './protocol.js';
+
+export interface WorkerSocket {
+  readonly path: string;
+  close(): void;
+}
+
+/**
+ * Answers the requests of workers on a local socket that only this user can open. Vitest has no channel for plugins, and Vitest 3 gives up
+ * on a transform after 60 s, which a run may exceed.
+ */
+export async function listenForWorkers(answer: (request: WorkerRequest) => Promise<Reply>): Promise<WorkerSocket> {
+  const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
+  const path = process.platform === 'win32' ? join('\\\\?\\pipe', folder) : join(folder, 'socket');
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    const chunks: Buffer[] = [];
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
+    socket.on('end', async () => socket.end(JSON.stringify(await answer(JSON.parse(Buffer.concat(chunks).toString())))));
+    // A worker that Vitest has ended needs no reply.
+    socket.on('error', () => socket.destroy());
+  });
+  function close(): void {
+    process.off('exit', close);
+    server.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
+  process.on('exit', close);
+  await once(server.unref().listen(path), 'listening');
+  return { path, close };
+}

@@ -1,0 +1,82 @@
+import { Mutex } from 'es-toolkit';
+import type { CaseId } from '../../model/case-id.js';
+import type { Assessment } from '../../report/assessment.js';
+import { terminalText } from '../../report/terminal-text.js';
+import { CaseOutcomes } from './case-outcomes.js';
+import type { Retry, TestOutcome } from './test-outcome.js';
+
+const notRepeated = (outcome: TestOutcome, why: string): TestOutcome => ({
+  ...outcome,
+  message: `${outcome.message}\n${terminalText(`Not repeated: ${why}`)}`,
+});
+
+/** The attempts of one test case. */
+interface History {
+  /** The outcome of each attempt; the first is that of the run. */
+  readonly outcomes: TestOutcome[];
+  /** The last outcome for which something was sent. */
+  lastSent: TestOutcome;
+  failedProviders: readonly string[];
+}
+
+/**
+ * Probes test cases again for Vitest's retries. A finding and the tests that it explains share their attempts, so each test case is sent
+ * at most once for each retry.
+ * @param probe runs these test cases and no others
+ */
+export function createRetry(first: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
+  const mayHarm = first.assessment.view.ctx.cluster.allow.includes('harm');
+  const histories = new Map<CaseId, History>();
+  const mutex = new Mutex();
+
+  function historyOf(id: CaseId): History {
+    const known = histories.get(id);
+    if (known !== undefined) return known;
+    const outcome = first.outcomeOf(id);
+    const history = { outcomes: [outcome], lastSent: outcome, failedProviders: first.failedProvidersOf(id) };
+    histories.set(id, history);
+    return history;
+  }
+
+  function addAttempt(id: CaseId, attempt: CaseOutcomes): void {
+    const history = historyOf(id);
+    const result = attempt.resultOf(id);
+    const outcome = attempt.outcomeOf(id);
+    if (result?.status === 'not-evaluated') {
+      const why = result.data['because'] === 'budget' ? 'the budget of the cluster file is used up' : result.reason;
+      history.outcomes.push(notRepeated(history.lastSent, why));
+      return;
+    }
+    // A retry is too small for a diagnosis, so its findings must not turn a failure into a skipped test.
+    if (outcome.state !== 'skipped') history.lastSent = outcome;
+    history.failedProviders = attempt.failedProvidersOf(id);
+    history.outcomes.push(history.lastSent);
+  }
+
+  async function attemptOnce(cases: readonly CaseId[], retryNumber: number): Promise<void> {
+    const toSend = new Set<CaseId>();
+    for (const id of cases) {
+      const { outcomes, lastSent, failedProviders } = historyOf(id);
+      if (outcomes.length > retryNumber) continue;
+      if (lastSent.state === 'passed') outcomes.push(lastSent);
+      else if (failedProviders.length === 0 || mayHarm) toSend.add(id);
+      else {
+        const why = `another failed call could put ${failedProviders.join(', ')} into cooldown on all nodes. Allow 'harm' to repeat it.`;
+        outcomes.push(notRepeated(lastSent, why));
+      }
+    }
+    if (toSend.size === 0) return;
+    const attempt = new CaseOutcomes(await probe(toSend), { ...first.options, withAllure: false });
+    for (const id of toSend) addAttempt(id, attempt);
+  }
+
+  return async (cases, retryNumber) => {
+    await mutex.acquire();
+    try {
+      await attemptOnce(cases, retryNumber);
+      return cases.map((id) => historyOf(id).outcomes[retryNumber] ?? historyOf(id).lastSent);
+    } finally {
+      mutex.release();
+    }
+  };
+}

@@ -1,0 +1,60 @@
+import { pick } from 'es-toolkit';
+import type { Budget, Cluster } from '../../cluster-file/cluster.js';
+import type { RunView } from '../../diagnose/rule.js';
+import { failedCalls } from '../../probe/failed-calls.js';
+import type { Spent } from '../../record/events.js';
+import { type RunChecksOptions, type RunChecksResult, runChecks } from '../run-checks.js';
+import { FailedProviders } from './failed-providers.js';
+import { withCleanupOnInterrupt } from './worker-interrupt.js';
+
+export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & { readonly cluster: Cluster };
+
+/**
+ * Runs checks for Vitest. The run cleans up after a signal, and spares the providers that failed earlier in this Vitest process.
+ * @param folder the session folder
+ */
+export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
+  const failed = new FailedProviders(folder, options.cluster);
+  return withCleanupOnInterrupt(options.cluster, async ({ signal, onTestData }) => {
+    const result = await runChecks({
+      ...options,
+      failedProviders: [...failed.recent(), ...(options.failedProviders ?? [])],
+      signal: AbortSignal.any([signal, options.signal].filter((given) => given !== undefined)),
+      onTestData(event) {
+        onTestData?.(event);
+        options.onTestData?.(event);
+      },
+    });
+    failed.add(failedCalls(result.view.record));
+    return result;
+  });
+}
+
+const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const;
+
+export const NOTHING_SPENT: Spent = { requests: 0, completions: 0 };
+
+export function addSpent(before: Spent, more: Spent = NOTHING_SPENT): Spent {
+  const known = AMOUNTS.filter((amount) => (before[amount] ?? more[amount]) !== undefined);
+  return { ...before, ...Object.fromEntries(known.map((amount) => [amount, (before[amount] ?? 0) + (more[amount] ?? 0)])) };
+}
+
+function remainingBudget(budget: Budget, spent: Spent): Budget {
+  const limited = AMOUNTS.filter((amount) => budget[amount] !== undefined);
+  return { ...budget, ...Object.fromEntries(limited.map((amount) => [amount, Math.max(0, (budget[amount] ?? 0) - (spent[amount] ?? 0))])) };
+}
+
+/**
+ * The options of a run that follows another one, such as a retry. It gets what is left of the budget, and does not ask the nodes for
+ * their release again.
+ */
+export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
+  const { budget } = first.cluster;
+  const cluster = {
+    ...first.cluster,
+    ...(budget === undefined ? {} : { budget: remainingBudget(budget, spent) }),
+    contract: contract.id,
+    release: contract.release,
+  };
+  return { ...pick(first, ['signal', 'onTestData', 'timeoutMs', 'vantage']), cluster, disambiguate: false };
+}

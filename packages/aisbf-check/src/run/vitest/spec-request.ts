@@ -1,0 +1,44 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { ClusterFileError } from '../../cluster-file/problem.js';
+import type { Effect } from '../../model/effect.js';
+import type { Spec } from '../../model/spec.js';
+
+/** The keys of a spec's `request` step that a test may give. */
+export interface RequestOptions {
+  /** The identity or dashboard account that sends the request. Default: nobody, so no token is sent. */
+  readonly as?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly query?: Readonly<Record<string, string | number | boolean>>;
+  /** A body that is sent as JSON. */
+  readonly json?: unknown;
+  readonly form?: Readonly<Record<string, string | number | boolean>>;
+  /** A body that is sent as it is. */
+  readonly body?: string;
+  /** Corrects the side effect that the method suggests, for example for a POST that only reads. */
+  readonly effect?: Effect;
+  /** True allows listing the models of a user other than the test user. */
+  readonly mayFreezeConfig?: boolean;
+  readonly timeoutMs?: number;
+}
+
+const OPTIONS: readonly string[] = ['as', 'headers', 'query', 'json', 'form', 'body', 'effect', 'mayFreezeConfig', 'timeoutMs'];
+
+/**
+ * Makes a request of a test into a spec of one step that accepts every response, so that all rules for specs apply to it.
+ * @param line such as `POST /api/v1/embeddings`
+ * @throws if a spec could not say this
+ */
+export async function requestAsSpec(line: string, node: string, options: RequestOptions, cluster: Cluster): Promise<readonly Spec[]> {
+  const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));
+  if (unknown !== undefined)
+    throw new Error(`Failed to send ${line} to ${node}: there is no option ${unknown}. Please use one of ${OPTIONS.join(', ')}.`);
+  const { specsOf } = await import('../../specs/file/load-specs.js');
+  const spec = { name: 'request of a test', request: line, on: [node], ...options, expect: { status: ['2xx', '3xx', '4xx', '5xx'] } };
+  try {
+    return specsOf(JSON.stringify([spec]), cluster);
+  } catch (cause) {
+    if (!(cause instanceof ClusterFileError)) throw cause;
+    const why = cause.problems.map(({ path, message }) => `${path.replace(/^\[0\]\./, '')}: ${message}`).join('; ');
+    throw new Error(`Failed to send ${line} to ${node}: ${why}. Please change the request: the rules for specs apply to it.`, { cause });
+  }
+}

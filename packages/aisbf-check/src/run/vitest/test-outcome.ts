@@ -1,0 +1,56 @@
+import type { CaseId } from '../../model/case-id.js';
+import type { AllureLabel } from '../../report/allure/allure-case.js';
+import type { AllureAttachment } from '../../report/allure/responses.js';
+
+/** A position in a file with an absolute path. */
+export interface Position {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** What allure-vitest is told about a test. */
+export interface AllureDetails {
+  readonly historyId: string;
+  readonly testCaseId: string;
+  readonly description?: string;
+  readonly labels: readonly AllureLabel[];
+  readonly parameters?: readonly AllureLabel[];
+  readonly attachments?: readonly AllureAttachment[];
+}
+
+/** How one attempt of a Vitest test ends. It is plain data, because it travels between processes. */
+export interface TestOutcome {
+  /** Both `failed` and `broken` fail the test. Allure shows the difference: a broken test has no result. */
+  readonly state: 'passed' | 'failed' | 'broken' | 'skipped';
+  /** The error message, or the reason for skipping. It is safe to print on a terminal. */
+  readonly message: string;
+  /** The position that Vitest shows a code frame for. */
+  readonly position?: Position | undefined;
+  readonly codeFrame?: string | undefined;
+  /** Says why a test that passed is flaky. */
+  readonly flaky?: string | undefined;
+  /** The two sides of Vitest's diff, as JSON texts. */
+  readonly diff?: { readonly expected: string; readonly actual: string } | undefined;
+  /** The time that the cluster took. It replaces the time that Vitest measures. */
+  readonly durationMs?: number | undefined;
+  readonly allure?: AllureDetails | undefined;
+}
+
+/** The test of one test case. */
+export interface CaseTest {
+  readonly id: CaseId;
+  readonly name: string;
+  readonly outcome: TestOutcome;
+}
+
+/** The test of a finding. */
+export interface FindingTest {
+  readonly name: string;
+  readonly outcome: TestOutcome;
+  /** The test cases that the finding explains. If all of them pass on a retry, so does this test. */
+  readonly cases: readonly CaseId[];
+}
+
+/** Gives the outcomes of test cases in Vitest's retry of that number, which counts from 1. */
+export type Retry = (cases: readonly CaseId[], retryNumber: number) => Promise<readonly TestOutcome[]>;
