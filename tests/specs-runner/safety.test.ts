@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { failedCalls } from '../../packages/aisbf-check/src/probe/failed-calls.js';
 import { completion, runSpecs } from './scripted-cluster.js';
@@ -98,4 +99,23 @@ test('the endpoint that puts a provider into cooldown needs harm, and the path o
   expect(results[0]?.reason).toContain('always returns 500');
   expect(document).toMatchObject({ exitCode: 2, findings: [] });
   expect(JSON.stringify(document)).toContain('--allow harm');
+});
+
+test('a chat whose time is limited is alone on its node', async () => {
+  const specFile = ['alpha', 'beta', 'gamma']
+    .map(
+      (provider) =>
+        `- { name: ${provider}, as: ops, on: [n1], chat: { model: ${provider}/m, prompt: hi }, expect: { maxLatencyMs: 60000 } }`,
+    )
+    .join('\n');
+  const inFlight = { now: 0, max: 0 };
+  const respond = async () => {
+    inFlight.max = Math.max(inFlight.max, ++inFlight.now);
+    // A second chat that was sent beside this one has time to arrive.
+    await setTimeout(20);
+    inFlight.now--;
+    return completion({ content: 'hi' });
+  };
+  expect((await runSpecs(specFile, respond, { allow: ['spends'] })).received).toHaveLength(3);
+  expect(inFlight.max).toBe(1);
 });

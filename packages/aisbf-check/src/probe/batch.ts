@@ -77,6 +77,7 @@ export async function runBatch(session: Session, requests: readonly ProbeRequest
     request.pauseMs === undefined &&
     request.chat === undefined &&
     request.health !== true &&
+    request.step?.isTimed !== true &&
     !isSpecWrite(request);
   const free = plain.filter(isFree);
   const others = plain.filter((request) => !isFree(request));

@@ -35,7 +35,7 @@ export function chatWishes(request: HttpRequest, cluster: Cluster, bearerHeld: b
  * @param alone nothing else that takes its nodes' locks goes beside it: some providers' calls block the whole node, and others' chats are late for it
  */
 export function nodeWishes(request: HttpRequest, cluster: Cluster, alone: boolean): readonly LockWish[] {
-  if (!request.chat && !request.health) return [];
+  if (!request.chat && !request.health && !request.step?.isTimed) return [];
   const group = request.chat ? 'completion' : 'health';
   return placesOf(request, cluster).map((place) => ({ key: `c node ${place}`, ...(alone ? {} : { group }) }));
 }

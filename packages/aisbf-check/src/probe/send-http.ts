@@ -41,7 +41,7 @@ export async function sendHttp(session: Session, request: HttpRequest, bearerHel
   try {
     // Not in a bracket: that counts completions.
     const again = bearerHeld ? undefined : secondLook(request);
-    const { observation, late } = await onItsNodes(session, request, isSecondLook(request), () => sendAndRecord(session, request));
+    const { observation, late } = await onItsNodes(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
     // Before anybody else is turned away for it. Beside others it may have been late for their sake.
     if (late && again !== undefined && session.seen.get(again.key) === undefined)
       await onItsNodes(session, again, true, () => sendAndRecord(session, again));
@@ -57,7 +57,7 @@ export async function sendUnrecorded(session: Session, request: HttpRequest, bea
   if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
   const unlock = await locked(session, request, chatWishes(request, session.cluster, bearerHeld));
   try {
-    return await onItsNodes(session, request, isSecondLook(request), async () => {
+    return await onItsNodes(session, request, needsNodeAlone(request), async () => {
       const { outcome, fromMs, sent } = await send(session, request, SHORT_WAIT_MS);
       return { outcome, fromMs, sent };
     });
@@ -73,8 +73,9 @@ async function locked(session: Session, request: HttpRequest, wishes: readonly L
   return release;
 }
 
-/** Only the second look at a late chat has to be alone on its node: the first may have been late for the sake of others. */
-const isSecondLook = ({ chat }: HttpRequest): boolean => chat?.confirms !== undefined;
+/** Other chats could delay it. That matters for the repeat of a late chat, and for a chat whose time a spec limits. */
+const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
+  chat !== undefined && (chat.confirms !== undefined || step?.isTimed === true);
 
 /** Does something with its nodes while it is its turn there. */
 async function onItsNodes<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {

@@ -2,6 +2,8 @@ import type { CheckContext } from '../checks/core/check.js';
 import { countedCases } from '../checks/duplicate-chats/subjects.js';
 import { oncePer } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';
+import { allStepsOf } from '../specs/permissions.js';
+import { specOf } from '../specs/spec-of.js';
 
 /** Which part of a run: `index` from 1. */
 export interface ShardOf {
@@ -45,15 +47,17 @@ interface Divisible {
 }
 
 /**
- * The chats of a model are one group, on all nodes and through the balancer: a chat through the balancer is compared with those of all nodes. Everything
- * else is another, for it compares nodes, or changes something that all others would see. Groups of one provider stand together.
+ * The chats of a model are one group, on all nodes and through the balancer: a chat through the balancer is compared with those of all nodes. So is
+ * each spec that only reads. Everything else is another, for it compares nodes, or changes something that all others would see. Groups of one provider stand together.
  */
 function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Group[] {
   const groups = new Map<string, Group>();
   const routes = routesIn(ctx);
   for (const [place, { cell }] of cells.entries()) {
     const chats = cell.entry === undefined ? undefined : routes.get(cell.route ?? '');
-    const name = chats?.model ?? '';
+    const spec = specOf(ctx.cluster, cell);
+    const onlyReads = spec !== undefined && allStepsOf(spec).every(({ effect }) => effect === 'read');
+    const name = onlyReads ? `spec ${spec.name}` : (chats?.model ?? '');
     const group = groups.get(name) ?? { provider: chats?.provider ?? '', places: [], requests: 0 };
     group.places.push(place);
     group.requests += costs[place]?.requests ?? 0;

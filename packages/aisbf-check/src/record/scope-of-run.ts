@@ -1,3 +1,5 @@
+import { digest } from '../model/key.js';
+import { shellQuote } from '../model/shell-quote.js';
 import type { RunStarted } from './events.js';
 
 /** What says of a run that it is not of the whole cluster. */
@@ -14,6 +16,16 @@ function checkWords(selected: readonly string[], all: readonly string[]): readon
   return [`--check ${selected.toSorted().join()}`];
 }
 
+const MAX_NAMED_SPECS = 3;
+
+/** The scope becomes a label of metrics, so a long list of names is replaced with its digest. */
+function specWords(names: readonly string[]): readonly string[] {
+  const sorted = names.toSorted();
+  return sorted.length > MAX_NAMED_SPECS
+    ? [`${sorted.length} specs (${digest(sorted, 8)})`]
+    : sorted.map((name) => `--spec ${shellQuote(name)}`);
+}
+
 /**
  * What a run was narrowed to, in the words of a command line: `--node aisbf-3`. Empty: nothing, it is of the whole cluster. Equal for the same run
  * made again.
@@ -23,9 +35,10 @@ function checkWords(selected: readonly string[], all: readonly string[]): readon
 export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
   // Which of its test cases are repeated follows from that record.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
-  const { check, ...others } = selection ?? {};
+  const { check, part, ...others } = selection ?? {};
   return [
-    ...(check === undefined
+    ...(part === undefined ? [] : specWords(part)),
+    ...(check === undefined || part !== undefined
       ? []
       : checkWords(
           check,

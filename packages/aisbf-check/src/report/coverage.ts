@@ -50,8 +50,9 @@ function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly
   return allow.includes('spends') ? lacking('cache', cases) : [needsAllow('cache', 'spends')];
 }
 
-function routeCoverage({ routes, allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
-  if (routes.length === 0) return [missing('routes', 'routes')];
+function routeCoverage({ routes, specs = [], allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
+  const hasChatSpec = specs.some(({ steps }) => steps.some(({ action }) => action.kind === 'chat'));
+  if (routes.length === 0) return hasChatSpec ? [] : [missing('routes', 'routes')];
   if (!allow.includes('spends')) return [needsAllow('routes', 'spends')];
   return lacking('routes', cases);
 }

@@ -2,14 +2,16 @@ import type { Limits } from '../cluster-file/cluster.js';
 import { chatTimeouts, LATENCY_MARGIN_MS, plainTimeouts } from '../cluster-file/timeouts.js';
 import type { SpecStep } from '../model/spec.js';
 
+export const timeLimitsOf = ({ expect }: SpecStep): readonly number[] =>
+  expect.flatMap((expected) => (expected.kind === 'maxLatencyMs' || expected.kind === 'maxFirstTokenMs' ? expected.limit : []));
+
 /**
  * Returns the time-out of a step, or undefined if the usual limits apply. A response is awaited longer than the spec accepts, so that a
  * late one is measured instead of lost.
  */
-export function timeoutOf(limits: Limits, { expect, effect, timeoutMs }: SpecStep): number | undefined {
-  const accepted = expect.flatMap((expected) =>
-    expected.kind === 'maxLatencyMs' || expected.kind === 'maxFirstTokenMs' ? expected.limit : [],
-  );
+export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
+  const { effect, timeoutMs } = step;
+  const accepted = timeLimitsOf(step);
   if (timeoutMs !== undefined || accepted.length === 0) return timeoutMs;
   const neededMs = Math.max(...accepted) + LATENCY_MARGIN_MS;
   const { headersTimeoutMs } = effect === 'spends' ? chatTimeouts(limits, []) : plainTimeouts(limits);

@@ -18,7 +18,7 @@ import { pathOf } from './send/http-request.js';
 import { accountOf, failedLogin } from './send/login.js';
 import { reloadAfter, sendReload } from './send/reload.js';
 import type { SpecTest, StepCall } from './step-call.js';
-import { timeoutOf } from './step-timeout.js';
+import { timeLimitsOf, timeoutOf } from './step-timeout.js';
 import { stepTargets } from './targets.js';
 import { type Variables, variablesIn } from './variables.js';
 
@@ -137,6 +137,7 @@ export class TestRun {
       ...((this.hasSent || pollCount > 0) && { isFollowUp: true }),
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
       ...(step.effect === 'spends' && expectsProviderError(step) && { mayFailProvider: true }),
+      ...(timeLimitsOf(step).length > 0 && { isTimed: true }),
       ...(timeoutMs !== undefined && { timeoutMs }),
       ...(secretCaptures.length > 0 && { secretCaptures }),
       ...(step.effect === 'mutates' && !isCleanup && { writes }),
