@@ -28,7 +28,10 @@ export async function clusterOf(lab: Lab): Promise<Cluster> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-bad-'));
   try {
     const file = join(folder, 'cluster.yaml');
-    await writeFile(file, lab.clusterFile);
+    await writeFile(
+      file,
+      `${lab.clusterFile}\nspecs: [{ name: version, as: ops, request: GET /version, expect: { json: { version: 0.99.87 } } }]`,
+    );
     const cluster = await loadCluster(file, { ...process.env, ...lab.env });
     const item = {
       id: 'mine',
