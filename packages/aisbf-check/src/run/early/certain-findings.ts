@@ -2,11 +2,13 @@ import { isEqual, once } from 'es-toolkit';
 import { isWatch, probesBy, targetOf } from '../../changes/sources.js';
 import type { Check } from '../../checks/core/check.js';
 import { contractOf } from '../../contracts/registry.js';
+import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { diagnoseFully } from '../../diagnose/diagnose.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
 import { judgeRecord } from '../../diagnose/judge.js';
 import type { RunView } from '../../diagnose/rule.js';
 import type { FactorName, Finding, Suspect } from '../../model/finding.js';
+import { SPECS_CHECK } from '../../model/spec.js';
 import type { Interim } from '../../probe/interim.js';
 import { hasRedisKeptKeys, isOfTime, standingOf } from './standing.js';
 import { type Witnesses, witnessesIn } from './witnesses.js';
@@ -55,6 +57,14 @@ function supportOf({ finding, cells }: Cause, { ids, strong, late }: Witnesses, 
 /** For how many milliseconds every look must have had a finding. Lost responses take longest: many causes begin with them. */
 const AFTER_MS = { now: 0, lasts: 500, persists: 2000, never: Number.POSITIVE_INFINITY } as const;
 
+/** A finding about specs is never certain early, because a later finding may explain it. So a look need not judge them. */
+function withoutSpecTests(record: Interim['record']): Interim['record'] {
+  const { planned, started } = record;
+  if (planned === undefined || started.cluster.specs === undefined) return record;
+  const cells = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
+  return { ...record, planned: { ...planned, cells }, observations: record.observations.filter(isGeneralEvidence) };
+}
+
 /** A finding of a run that is under way. */
 export interface Candidate {
   readonly finding: Finding;
@@ -75,7 +85,7 @@ export function candidatesIn(
   now: Date,
   onlyOfTime: boolean,
 ): readonly Candidate[] {
-  const view = judgeRecord(record, checks, contractOf, verdicts);
+  const view = judgeRecord(withoutSpecTests(record), checks, contractOf, verdicts);
   const witnesses = witnessesIn(view, verdicts, checks);
   const failed = new Set(view.cells.flatMap(({ id, verdict }) => (verdict.status === 'fail' ? [id] : [])));
   if (witnesses.ids.size + failed.size === 0) return [];
