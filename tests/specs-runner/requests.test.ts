@@ -138,7 +138,7 @@ test.each([
   ['toolCall: { name: get_order }', completion({ content: 'No.' }), 'fail', 'expected a call of get_order, got text: "No."'],
   ['toolCall: { name: get_order, arguments: { id: 7 } }', completion(call('get_order', '{"id":8}')), 'fail', 'to be 7, got {"id":8}'],
   ['toolCall: { name: get_order, arguments: { id: 7 } }', completion(call('get_order', '{"id":7}')), 'pass', ''],
-  ['contentSchema: { type: object }', completion({ content: 'Sure!' }), 'fail', 'expected a JSON answer, got text: "Sure!"'],
+  ['contentSchema: { type: object }', completion({ content: 'Sure!' }), 'fail', 'expected JSON content, got text: "Sure!"'],
   ['finishReason: length', completion({ content: 'a' }), 'fail', 'expected the finish reason to be "length", got "stop"'],
   ['servedBy: [beta]', completion({ content: 'a' }), 'fail', 'got a route that may also reach alpha'],
   ['maxTokens: 5', completion({ content: 'a' }, { usage: { total_tokens: 6 } }), 'fail', 'expected at most 5 tokens, got 6'],

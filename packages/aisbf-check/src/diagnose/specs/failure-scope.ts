@@ -8,7 +8,7 @@ import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
 /** What the failures of a spec have in common, and its passed tests lack. */
 export interface FailureScope {
-  readonly kind: 'node' | 'differently' | 'answer' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
+  readonly kind: 'node' | 'differently' | 'may-vary' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
   readonly suspects: readonly Suspect[];
   /** Other components that separate the failures from the passed tests just as well. */
   readonly rivals?: readonly (readonly Suspect[])[];
@@ -63,7 +63,7 @@ function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly Jud
   const nodes = separatingNodes(located, passes).map(nodeSuspect);
   const providers = separatingProviders(failures, passes).map(providerSuspect);
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
-  if (nodes.length > 0) return { kind: failures.every(mayVary) ? 'answer' : 'node', suspects: nodes };
+  if (nodes.length > 0) return { kind: failures.every(mayVary) ? 'may-vary' : 'node', suspects: nodes };
   const isOnlyThroughBalancer =
     failures.every(({ cell }) => cell.entry === 'balancer') && passes.some(({ cell }) => cell.entry === 'direct');
   return isOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;

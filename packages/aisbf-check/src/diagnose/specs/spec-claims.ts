@@ -73,7 +73,7 @@ export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): r
   return [...groupedBy(scoped, groupOf).values()].map((group) => {
     const scopes = group.flatMap(({ scope }) => scope ?? []);
     // A wrong response says more about a node than an answer that may vary.
-    const scope = scopes.find(({ kind }) => kind !== 'answer') ?? scopes[0];
+    const scope = scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
     return claimFor(
       view,
       group.flatMap(({ failures }) => failures),

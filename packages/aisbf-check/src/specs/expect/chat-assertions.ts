@@ -73,14 +73,14 @@ export function evaluateCompletion(completion: Completion, expected: Expected): 
   const { http, meaning, durationMs, variables } = completion;
   switch (expected.kind) {
     case 'content': {
-      const evaluation = evaluateMatcher('the answer', meaning.text ?? '', fillMatcher(expected.matcher, variables));
+      const evaluation = evaluateMatcher('the content', meaning.text ?? '', fillMatcher(expected.matcher, variables));
       return evaluation && { ...evaluation, received: describeAnswer(completion) };
     }
     case 'contentSchema': {
       const answer = parsed(meaning.text ?? '');
       return answer === undefined
-        ? mismatch('a JSON answer', describeAnswer(completion))
-        : evaluateSchema('an answer', answer.json, expected.schema);
+        ? mismatch('JSON content', describeAnswer(completion))
+        : evaluateSchema('content', answer.json, expected.schema);
     }
     case 'toolCall':
       return evaluateToolCall(completion, expected);
