@@ -70,7 +70,7 @@ const specTest = z.looseObject({
   identity: z.string().exactOptional().describe('Absent for a test without a token.'),
   vantage: z.string().exactOptional().describe('The place that sent it, if the cluster was probed from several.'),
   status,
-  latencyMs: z.number().nullable().describe('The time that its steps took; null if nothing was sent.'),
+  latencyMs: z.number().nullable().describe('The time that its steps took; null if it was skipped.'),
   reason: z.string(),
   flaky: z.literal(true).exactOptional().describe('It passed only after a repetition.'),
   allow: z.string().exactOptional().describe('The permissions that a skipped test needs, as the value of --allow.'),

@@ -47,8 +47,9 @@ export const waivedWords = (waived: Waived): string =>
 const waiverWords = (waived: Waived): string =>
   `${untilWords(waived)}: ${waived.reason}${waived.link === undefined ? '' : ` (${waived.link})`}`;
 
-/** The command that rebuilds a recorded run on this machine. */
-export const reproduceCommand = (record: string): string => `aisbf-check reproduce ${shellQuote(record)}`;
+/** The command that rebuilds a recorded run on this machine. A lab cannot reproduce `spec-fails`, because no fault of the cluster is behind it. */
+export const reproduceCommand = ({ id }: Finding, record: string | null | undefined): string | undefined =>
+  typeof record !== 'string' || id === 'spec-fails' ? undefined : `aisbf-check reproduce ${shellQuote(record)}`;
 
 export interface FindingTextOptions {
   readonly style: Style;
@@ -78,7 +79,8 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   // A command is copied whole, so it is never broken.
   lines.push(`  ${style.dim('next'.padEnd(LABEL))}${style.cyan(finding.next)}`);
   lines.push(`  ${style.dim('explain'.padEnd(LABEL))}aisbf-check explain ${finding.id}`);
-  if (typeof record === 'string') lines.push(`  ${style.dim('reproduce'.padEnd(LABEL))}${reproduceCommand(record)}`);
+  const reproduce = reproduceCommand(finding, record);
+  if (reproduce !== undefined) lines.push(`  ${style.dim('reproduce'.padEnd(LABEL))}${reproduce}`);
   if (finding.waived !== null) lines.push(add('waived', waivedWords(finding.waived)));
   return lines.join('\n');
 }

@@ -27,16 +27,18 @@ function annotation(level: 'error' | 'warning', title: string, details: readonly
   return `::${level} title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
 }
 
-const ofFinding = (finding: Finding, { cluster, record }: Document): string =>
-  annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
+function ofFinding(finding: Finding, { cluster, record }: Document): string {
+  const reproduce = reproduceCommand(finding, record);
+  return annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
     ...evidenceLines(finding),
     ...explainedSpecLines(finding).map((line) => `spec: ${line}`),
     ...changeLines(finding.changes).map((line) => `changed: ${line}`),
     `cluster: ${cluster}`,
     `first check: ${finding.firstCheck}`,
     `next: ${finding.next}`,
-    ...(record === null ? [] : [`reproduce: ${reproduceCommand(record)}`]),
+    ...(reproduce === undefined ? [] : [`reproduce: ${reproduce}`]),
   ]);
+}
 
 /** One annotation for each line of a spec file that failed, unless waivers or a baseline tolerate all its failures. */
 function ofSpecs({ view, document, causes }: Assessment, folder: string): string {

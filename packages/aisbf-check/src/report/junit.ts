@@ -9,8 +9,9 @@ import { renderFinding, waivedWords } from './finding-text.js';
 import { newJUnit } from './junit-builder.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
-import { specDataOf, specOf, specTestName } from './specs/spec-cases.js';
+import { specDataOf, specOf } from './specs/spec-cases.js';
 import { caseFailure, failureText } from './specs/spec-failures.js';
+import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 

@@ -29,6 +29,7 @@ function folded(summary: string, blocks: readonly string[]): string {
 
 function renderFinding(finding: Finding, record: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
+  const reproduce = reproduceCommand(finding, record);
   const fields: readonly (readonly [string, string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
@@ -39,7 +40,7 @@ function renderFinding(finding: Finding, record: string | null): string {
     ['alternative', markdownText(alternativeWords(finding))],
     ['first check', markdownText(firstCheck)],
     ['explain', `\`aisbf-check explain ${id}\``],
-    ['reproduce', record === null ? '' : `\`${reproduceCommand(record)}\``],
+    ['reproduce', reproduce === undefined ? '' : `\`${reproduce}\``],
     [
       'waived',
       waived === null ? '' : markdownText(`until ${waived.expires}: ${waived.reason}${waived.link === undefined ? '' : ` ${waived.link}`}`),

@@ -42,10 +42,8 @@ export function renderShort(view: RunView, document: Document): string {
           `first check: ${first.firstCheck}`,
           `next: ${first.next}`,
         ];
-  const record =
-    document.record === null
-      ? []
-      : [first === undefined ? `record: ${document.record}` : `reproduce: ${reproduceCommand(document.record)}`];
+  const reproduce = first && reproduceCommand(first, document.record);
+  const record = document.record === null ? [] : [reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`];
   const tail = [...record, versions];
   const room = MAX_LINES - lead.length - cause.length - tail.length;
   const also = others.length <= room ? others : others.slice(0, room - 1);

@@ -4,7 +4,7 @@ import { type Addition, additionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
-import { findingHeadline, renderFinding } from './finding-text.js';
+import { findingHeadline, renderFinding, reproduceCommand } from './finding-text.js';
 import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
@@ -86,6 +86,7 @@ function renderResult({ view, document, style, width }: Report, { full, brief }:
   const findings = document.findings
     .toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null))
     .map((finding, at) => (at === 0 && headline === undefined ? { ...finding, title: `${label}${finding.title}` } : finding));
+  const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
   return blocks(
     headline === undefined
       ? ''
@@ -93,7 +94,7 @@ function renderResult({ view, document, style, width }: Report, { full, brief }:
     renderProxy(document, style, width),
     ...findings
       .slice(0, brief)
-      .map((one, at) => renderFinding(one, { style, width, record: at === 0 ? document.record : null, brief: at >= full })),
+      .map((one, at) => renderFinding(one, { style, width, record: one === reproducible ? document.record : null, brief: at >= full })),
     lines(...findings.slice(brief).map((finding) => findingHeadline(finding, style, width))),
   );
 }

@@ -1,4 +1,4 @@
-import { periodOf, plural } from 'aisbf-check/commands';
+import { periodOf, plural, readableCaseId } from 'aisbf-check/commands';
 import { groupBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import { DAY_MS } from './days.js';
@@ -76,7 +76,7 @@ function flakyTable(cases: readonly CaseRecord[]): Markup {
   if (cases.length === 0) return html``;
   const rows = cases.slice(0, MAX_CASES).map(({ testCase, runs, failures }) => {
     const { share, from, to } = shareOf(failures, runs);
-    return html`<tr><th scope="row"><code>${testCase}</code></th><td>${failures} of ${runs}</td><td>${percent(share)} (${percent(from)} to ${percent(to)})</td></tr>`;
+    return html`<tr><th scope="row"><code>${readableCaseId(testCase)}</code></th><td>${failures} of ${runs}</td><td>${percent(share)} (${percent(from)} to ${percent(to)})</td></tr>`;
   });
   return html`<h3>${plural(cases.length, 'flaky test case')}</h3><div class="scroll" tabindex="0" role="region" aria-label="Flaky test cases"><table><thead><tr><th scope="col">test case</th><th scope="col">failed runs</th><th scope="col">rate (95 % interval)</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }

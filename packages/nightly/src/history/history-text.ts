@@ -1,4 +1,4 @@
-import { periodOf, plural } from 'aisbf-check/commands';
+import { periodOf, plural, readableCaseId } from 'aisbf-check/commands';
 import { uniqBy } from 'es-toolkit';
 import type { Episode } from './episodes.js';
 import { type CaseRecord, shareOf } from './flakiness.js';
@@ -31,7 +31,7 @@ function episodeLine(episode: Episode, last: string): string {
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseRecord): string {
   const { share, from, to } = shareOf(failures, runs);
-  return `  ${testCase}  failed ${failures} of ${runs} times: ${percent(share)} (${percent(from)} to ${percent(to)}); ${lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`}`;
+  return `  ${readableCaseId(testCase)}  failed ${failures} of ${runs} times: ${percent(share)} (${percent(from)} to ${percent(to)}); ${lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`}`;
 }
 
 const seriesLine = ({ id, runs, at, exitCode }: PastSeries): string =>

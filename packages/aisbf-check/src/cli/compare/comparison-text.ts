@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.js';
+import { readableCaseId } from '../../report/specs/readable-id.js';
 import { plural } from '../../report/words.js';
 import type { ChangedCase, Comparison } from './compare-runs.js';
 
@@ -8,7 +9,7 @@ const MAX_CASES = 12;
 const lines = (word: string, findings: readonly Finding[]): readonly string[] =>
   findings.map(({ severity, title }) => `${word.padEnd(9)} ${severity.padEnd(8)} ${title}`);
 
-const caseLine = ({ id, before, after }: ChangedCase): string => `  ${id}  ${before} -> ${after}`;
+const caseLine = ({ id, before, after }: ChangedCase): string => `  ${readableCaseId(id)}  ${before} -> ${after}`;
 
 /** What changed between two runs, the new findings first. Ends with a newline. */
 export function comparisonText({ added, ongoing, resolved, changed, unmatched }: Comparison): string {

@@ -27,7 +27,9 @@ export interface Export {
   readonly isFaithful: boolean;
 }
 
-const findingsOf = ({ document }: Assessment): unknown => document.findings.map(({ id, culprits }) => ({ id, culprits }));
+/** Specs have other names in an export. */
+const findingsOf = ({ document }: Assessment): unknown =>
+  document.findings.map(({ id, culprits }) => ({ id, culprits: culprits.filter(({ factor }) => factor !== 'spec') }));
 
 /** Results that the filtered responses do not give any more, those of specs, and those of checks that only the exporter has. */
 function resultsToKeep(whole: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {

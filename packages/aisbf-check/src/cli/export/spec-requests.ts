@@ -1,14 +1,12 @@
 import { omit, pick } from 'es-toolkit';
+import type { Observation, Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
 /** Stands in an export for what a spec's author wrote. */
 export const REMOVED = 'removed';
 
-/**
- * The request of a spec without its query, headers, body, statement and keys. What tells where it went stays.
- * @param isPublic whether a segment of a path may stay; the diagnosis tells AISBF's endpoints apart by their paths
- */
-export function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment: string) => boolean): ProbeRequest {
+/** The request of a spec without its query, headers, body, statement and keys. What tells where it went stays. */
+function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment: string) => boolean): ProbeRequest {
   const common = { key, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
   switch (request.kind) {
     case 'http': {
@@ -30,3 +28,20 @@ export function anonymousRequest(request: ProbeRequest, key: string, isPublic: (
       return request;
   }
 }
+
+/** The reason for withholding a request may name its spec, and the error of a store may quote the statement. */
+function anonymousOutcome({ question, outcome }: Observation): Outcome {
+  if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
+  return outcome.kind === 'unanswered' && question.kind !== 'http' ? { ...outcome, message: REMOVED } : outcome;
+}
+
+/**
+ * An observation of a spec without what its author wrote.
+ * @param key replaces the key of the request, which holds its path
+ * @param isPublic whether a segment of a path may stay; the diagnosis tells AISBF's endpoints apart by their paths
+ */
+export const anonymousObservation = (observation: Observation, key: string, isPublic: (segment: string) => boolean): Observation => ({
+  ...observation,
+  question: anonymousRequest(observation.question, key, isPublic),
+  outcome: anonymousOutcome(observation),
+});

@@ -1,4 +1,4 @@
-import { omit, pick } from 'es-toolkit';
+import { mapValues, omit, pick } from 'es-toolkit';
 import type { Check } from '../../checks/core/check.js';
 import { contractOf } from '../../contracts/registry.js';
 import { judgeRecord } from '../../diagnose/judge.js';
@@ -9,7 +9,7 @@ import type { TestResult } from '../../model/test-result.js';
 import type { Judged, RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';
 import { idsOf } from './filtered-cluster.js';
-import { anonymousRequest, REMOVED } from './spec-requests.js';
+import { anonymousObservation, REMOVED } from './spec-requests.js';
 import { namesIn, wordFilter } from './word-filter.js';
 
 /** Gives each text a number: `spec-1`, `spec-2`. Equal texts stay equal, which the diagnosis depends on. */
@@ -58,7 +58,7 @@ function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string
     reason: sides === undefined ? result.code : `expected ${sides.expected}, got ${sides.received}`,
     evidence: result.evidence.map(keyOf),
     data: {
-      ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson']),
+      ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson', 'message', 'need']),
       ...(typeof file === 'string' && { file: alias.file(file) }),
       ...sides,
     },
@@ -69,9 +69,21 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const { started, planned, observations, repeated, judged = [], ended } = run;
   const { specs } = started.cluster;
   if (specs === undefined) return run;
-  const cluster = { ...started.cluster, specs: specs.map((spec) => anonymousSpec(spec, alias)) };
+  const names = new Set(specs.map(({ name }) => name));
+  const withoutName = (id: string): string => (names.has(id) ? alias.spec(id) : id);
+  const cluster = {
+    ...started.cluster,
+    specs: specs.map((spec) => anonymousSpec(spec, alias)),
+    waivers: started.cluster.waivers.map((waiver) => ({
+      ...waiver,
+      // The waiver of a spec that was since renamed or removed still has its name.
+      culprits: waiver.culprits.map((culprit) =>
+        waiver.finding === 'spec-fails' ? alias.spec(culprit.replace(/^spec:/, '')) : withoutName(culprit),
+      ),
+    })),
+  };
   const filter = wordFilter(words, new Set(idsOf(cluster).flatMap(namesIn)));
-  const isPublic = (segment: string): boolean => filter.text(segment) === segment;
+  const isPublic = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
   const specKeys = new Set(observations.flatMap(({ question }) => (question.step === undefined ? [] : [question.key])));
   const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);
   const cellOf = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
@@ -80,19 +92,16 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const results = specCases.map(
     ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(cellOf(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
   );
-  const longestFirst = specs.map(({ name }) => name).sort((a, b) => b.length - a.length);
+  const longestFirst = [...names].sort((a, b) => b.length - a.length);
   const withoutNames = (text: string): string => longestFirst.reduce((rest, name) => rest.replaceAll(name, alias.spec(name)), text);
   const { selection } = started;
   return {
     ...run,
-    started: { ...started, cluster, ...(selection && { selection: anonymousSelection(selection, alias) }) },
+    started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(withoutName)) }) },
     ...(planned && { planned: { ...planned, cells: planned.cells.map(cellOf) } }),
-    observations: observations.map((observation) => {
-      const { question } = observation;
-      return question.step === undefined
-        ? observation
-        : { ...observation, question: anonymousRequest(question, keyOf(question.key), isPublic) };
-    }),
+    observations: observations.map((observation) =>
+      observation.question.step === undefined ? observation : anonymousObservation(observation, keyOf(observation.question.key), isPublic),
+    ),
     ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specIds.has(id)) })) }),
     judged: [...judged.filter(({ cell }) => !specIds.has(cell)), ...results],
     ...(ended && {
@@ -103,13 +112,6 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
       },
     }),
   };
-}
-
-type Selection = NonNullable<RunRecord['started']['selection']>;
-
-function anonymousSelection(selection: Selection, alias: Aliases): Selection {
-  const { specs, tags } = selection;
-  return { ...selection, ...(specs && { specs: specs.map(alias.spec) }), ...(tags && { tags: tags.map(alias.value) }) };
 }
 
 /**

@@ -8,6 +8,7 @@ export { runnable } from '../../model/runnable.js';
 export type { TestDataEvent } from '../../model/test-data.js';
 export { messageOf } from '../../record/record-error.js';
 export { markdownCode, markdownText } from '../../report/markdown-text.js';
+export { readableCaseId } from '../../report/specs/readable-id.js';
 export { type Style, styleOf, takesColor } from '../../report/style.js';
 export { terminalText } from '../../report/terminal-text.js';
 export { plural } from '../../report/words.js';

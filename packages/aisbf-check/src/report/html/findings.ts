@@ -10,6 +10,7 @@ type Field = readonly [string, string | Markup];
 function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
+  const reproduce = reproduceCommand(finding, record);
   const fields: readonly (Field | undefined)[] = [
     ['evidence', html`${evidenceLines(finding).map((line) => html`<p>${line}</p>`)}`],
     finding.specs && ['specs', html`${explainedSpecLines(finding).map((line) => html`<p>${line}</p>`)}`],
@@ -21,7 +22,7 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
     ['first check', firstCheck],
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
-    record === null ? undefined : ['reproduce', command(reproduceCommand(record))],
+    reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
     waived === null ? undefined : ['waived', waivedWords(waived)],
   ];
   return fields.flatMap((field) => (field === undefined ? [] : [field]));

@@ -1,7 +1,6 @@
 import { html } from 'hono/html';
 import type { RunView } from '../../diagnose/rule.js';
 import type { Document } from '../document.js';
-import { targetText } from '../specs/spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {
   convergenceText,
@@ -13,6 +12,7 @@ import {
   statusCounts,
 } from '../specs/spec-rows.js';
 import type { SpecTestSummary } from '../specs/spec-summary.js';
+import { targetText } from '../specs/test-name.js';
 import { MARKS, plural } from '../words.js';
 import { type Markup, NOTHING } from './markup.js';
 
@@ -35,8 +35,9 @@ function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.verdict;
+  const source = frame === undefined ? NOTHING : html`<pre class="frame" tabindex="0">${frame}</pre>`;
   const repeat = command === undefined ? NOTHING : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
-  return html`<details ${isOpen ? 'open' : ''}><summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary><dl><dt>source</dt><dd><code>${position}</code><pre class="frame" tabindex="0">${frame}</pre></dd>${fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`)}${repeat}</dl></details>`;
+  return html`<details ${isOpen ? 'open' : ''}><summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary><dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`)}${repeat}</dl></details>`;
 }
 
 /** The failures of specs, then a table of all specs in which a row opens to its tests. */

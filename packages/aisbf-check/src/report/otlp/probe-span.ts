@@ -3,6 +3,7 @@ import { ATTR_ERROR_TYPE } from '@opentelemetry/semantic-conventions';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
+import { SPECS_CHECK } from '../../model/spec.js';
 import type { JudgedOn } from './judged-on.js';
 import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
@@ -22,6 +23,7 @@ function ownAttributes(observation: Observation, judged: JudgedOn | undefined): 
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
   const decided = judged?.decided ?? [];
+  const specs = decided.flatMap(({ cell }) => (cell.check === SPECS_CHECK ? (cell.part ?? []) : []));
   return {
     // What it is for, without the digest at the end. Of an HTTP request the other attributes say the same, and nobody's name.
     'aisbf_check.probe': question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, ''),
@@ -34,6 +36,7 @@ function ownAttributes(observation: Observation, judged: JudgedOn | undefined): 
     'aisbf_check.attempt': attempt,
     'aisbf_check.round': round,
     'aisbf_check.checks': judged === undefined ? undefined : [...judged.checks],
+    'aisbf_check.spec': specs[0],
     'aisbf_check.test_cases': decided.length === 0 ? undefined : decided.slice(0, MAX_TEST_CASES).map(({ id }) => id),
     'aisbf_check.test_cases.count': decided.length === 0 ? undefined : decided.length,
   };

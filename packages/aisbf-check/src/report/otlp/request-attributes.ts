@@ -55,7 +55,9 @@ function addressOf(to: Destination, template: string, cluster: Cluster): string 
 
 function ofHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): Described {
   const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
-  const template = templateOf(request.path);
+  const general = templateOf(request.path);
+  // A spec's {{unique}} differs in every test, and backends group spans by their names.
+  const template = request.step === undefined ? general : general.replace(/\b[0-9a-f]{12}\b/g, '{unique}');
   return {
     name: `${request.method} ${template}`,
     attributes: {

@@ -19,9 +19,10 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
 
 /**
  * Shows the line that failed, below the first lines of its spec and of its step. The lines come from the record, because the file may have
- * changed since the run, or be on another machine.
+ * changed since the run, or be on another machine. An export has no lines, and so no frame.
  */
-export function codeFrame(spec: Spec, failed: SourceLocation): string {
+export function codeFrame(spec: Spec, failed: SourceLocation): string | undefined {
+  if (failed.text === '') return undefined;
   const step = [...spec.steps, ...spec.cleanup].findLast(({ at }) => at.line <= failed.line)?.at;
   const above = [spec.at, ...(step === undefined || step.line <= spec.at.line ? [] : [step])].filter(({ line }) => line < failed.line);
   const width = String(failed.line).length;

@@ -2,7 +2,6 @@ import { casesOf, groupedBy, isMap } from '../../diagnose/look.js';
 import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import { oncePer } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
-import type { TestCase } from '../../model/test-case.js';
 import type { Json, TestResult } from '../../model/test-result.js';
 
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
@@ -50,12 +49,3 @@ export function specDataOf({ data }: TestResult) {
     convergedAfterMs: isNumberMap(convergedAfterMs) ? convergedAfterMs : undefined,
   };
 }
-
-/** Where and as whom a test of a spec ran: `on aisbf-1 as shop`. It is empty for a spec that only reads the stores. */
-export function targetText({ node, entry, identity, vantage }: Omit<TestCase, 'check'>): string {
-  const target = entry === 'balancer' ? 'the balancer' : node;
-  return [target && `on ${target}`, identity && `as ${identity}`, vantage && `from ${vantage}`].filter(Boolean).join(' ');
-}
-
-/** `the bot answers > on aisbf-1 as shop`. People read this in place of the test case id, in which the name is percent-encoded. */
-export const specTestName = (testCase: TestCase): string => [testCase.part, targetText(testCase)].filter(Boolean).join(' > ');

@@ -4,7 +4,8 @@ import type { SourceLocation, Spec } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
-import { casesBySpec, specDataOf, specOf, targetText } from './spec-cases.js';
+import { casesBySpec, specDataOf, specOf } from './spec-cases.js';
+import { targetText } from './test-name.js';
 
 /** Tests of one spec that failed, or have no result, at the same place in its file. */
 export interface SpecFailure {
@@ -22,7 +23,7 @@ export interface FailureDetails {
   readonly position: string;
   /** `on aisbf-1 as shop, on aisbf-3 as shop`. */
   readonly targets: string;
-  readonly frame: string;
+  readonly frame: string | undefined;
   /** Pairs of a label and a text: the reason, what was expected, and what was received. */
   readonly fields: readonly (readonly [label: string, text: string])[];
   readonly command: string | undefined;
@@ -91,7 +92,7 @@ export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails
 export const failureText = ({ position, frame, fields, command }: FailureDetails): string =>
   [
     position,
-    frame,
+    ...(frame === undefined ? [] : [frame]),
     ...fields.map(([label, text]) => `${label}: ${text}`),
     ...(command === undefined ? [] : ['Repeat it with:', command]),
   ].join('\n');

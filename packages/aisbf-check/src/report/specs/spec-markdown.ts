@@ -14,7 +14,7 @@ function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
   return [
     `#### ${MARKS[failure.first.verdict.status]} ${markdownText(failure.spec.name)}`,
     markdownText(`${position} ${targets}`.trim()),
-    markdownCode(frame, 'text'),
+    ...(frame === undefined ? [] : [markdownCode(frame, 'text')]),
     fields.map(([label, text]) => `- ${label}: ${markdownText(text)}`).join('\n'),
     ...(command === undefined ? [] : [markdownCode(command, 'sh')]),
   ];

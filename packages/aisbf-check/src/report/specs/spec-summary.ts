@@ -12,7 +12,7 @@ export interface SpecTestSummary {
   readonly identity?: string;
   readonly vantage?: string;
   readonly status: ResultStatus;
-  /** It is null if nothing was sent. */
+  /** It is null if the test was skipped. */
   readonly latencyMs: number | null;
   readonly reason: string;
   readonly flaky?: true;
@@ -53,7 +53,7 @@ function testSummary({ id, cell: { node, entry, identity, vantage }, verdict }: 
     ...(identity === undefined ? {} : { identity }),
     ...(vantage === undefined ? {} : { vantage }),
     status,
-    latencyMs: latencyMs ?? null,
+    latencyMs: status === 'not-evaluated' ? null : (latencyMs ?? null),
     reason,
     ...(flaky === true ? { flaky } : {}),
     ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),

@@ -41,7 +41,7 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width }: Ca
   return [
     `${paintOf(style, status)(MARKS[status])} ${style.bold(oneLine(failure.spec.name))}${targets === '' ? '' : ` > ${targets}`}`,
     `  ${style.cyan(position)}`,
-    ...frame.split('\n').map((line) => `  ${line}`),
+    ...(frame?.split('\n') ?? []).map((line) => `  ${line}`),
     ...fields.map(([label, text]) => labelled(label, wrap(text, width, LABEL_WIDTH + 2))),
     // A command is copied whole, so it is never wrapped.
     ...(command === undefined ? [] : [labelled('repeat', style.cyan(command))]),

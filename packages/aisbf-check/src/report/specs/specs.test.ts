@@ -4,6 +4,7 @@ import { aCheck, aFinding, httpRequest, judged, observed, viewOf } from '../../.
 import { aSpec, aStep } from '../../../testing/report/specs.js';
 import { withCluster } from '../../../testing/stored/given-results.js';
 import type { JudgedCase } from '../../diagnose/rule.js';
+import { caseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import type { Spec } from '../../model/spec.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -15,6 +16,7 @@ import { loadReporter, type ReportFormat } from '../registry.js';
 import type { ReportContext } from '../reporter.js';
 import { codeFrame } from './code-frame.js';
 import { withExplainedSpecs } from './explained-specs.js';
+import { readableCaseId } from './readable-id.js';
 
 function result(spec: Spec, node: string, status: TestResult['status'], data: TestResult['data'], reason = 'as expected'): JudgedCase {
   const testCase = judged({ check: 'specs', node, identity: 'ops', part: spec.name }, status, reason, [`http/${node}`]);
@@ -193,7 +195,22 @@ describe("a user's text stays text", () => {
 test('the frame of a very long line shows the part around the column', () => {
   const text = `${'a'.repeat(200)}HERE${'b'.repeat(200)}`;
   const spec = aSpec({ steps: [aStep({ at: { line: 1, column: 1, text } })] });
-  const [line = '', caret = ''] = codeFrame(spec, { line: 1, column: 201, text }).split('\n');
+  const [line = '', caret = ''] = codeFrame(spec, { line: 1, column: 201, text })?.split('\n') ?? [];
   expect(line.length).toBeLessThan(120);
   expect(line.indexOf('HERE')).toBe(caret.indexOf('^'));
+});
+
+test('the history and comparisons show the name of a spec in place of its encoded id', () => {
+  const part = 'Größe / 名前 100%';
+  expect(readableCaseId(caseId({ check: 'specs', entry: 'balancer', identity: 'ops', part }))).toBe(`${part} > on the balancer as ops`);
+  expect(readableCaseId('node-health/n1/-/-/-/-')).toBe('node-health/n1/-/-/-/-');
+});
+
+test.each(['text', 'short', 'markdown', 'html'] as const)('%s offers no lab for a spec that fails everywhere', async (format) => {
+  const withRecord = (id: string): Assessment => {
+    const run = assessed([spreads, version], failing, aFinding({ id }));
+    return { ...run, document: { ...run.document, record: 'run.ndjson' } };
+  };
+  expect(await render(format, withRecord('node-down'))).toContain('aisbf-check reproduce');
+  expect(await render(format, withRecord('spec-fails'))).not.toContain('aisbf-check reproduce');
 });

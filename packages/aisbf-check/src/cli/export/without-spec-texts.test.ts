@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { answered } from '../../../testing/checks/outcomes.js';
+import { partRecord } from '../../../testing/record/part-record.js';
+import { aSpec, aStep } from '../../../testing/report/specs.js';
+import { http, instead } from '../../../testing/stored/edits.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { allChecks } from '../../checks/registry.js';
+import { specs as specsCheck } from '../../checks/specs/check.js';
+import type { Action, Spec } from '../../model/spec.js';
+import type { RunRecord } from '../../record/events.js';
+import { mergeRecords } from '../../record/merge-records.js';
+import { recordOf } from '../../record/reader.js';
+import { assess } from '../../run/assess.js';
+import { exportRecord } from './export-record.js';
+import { publicWords } from './public-words.js';
+
+const now = new Date('2026-11-23T00:00:00Z');
+
+/** The word filter would let both of these words pass. */
+const PRIVATE = 'replica certificate';
+
+function privateSpec(name: string, action: Action, version: string): Spec {
+  const at = { line: 2, column: 3, text: `  # ${PRIVATE}` };
+  const expected = { kind: 'json', expression: 'version', matcher: { oneOf: [version, PRIVATE] }, at } as const;
+  return aSpec({
+    name: `${name} ${PRIVATE}`,
+    file: `${PRIVATE}.yaml`,
+    tags: [PRIVATE],
+    at,
+    on: 'nodes',
+    steps: [aStep({ action, expect: [expected], at })],
+  });
+}
+
+const request: Action = {
+  kind: 'request',
+  method: 'GET',
+  path: '/api/Zeppelin',
+  query: { note: PRIVATE },
+  headers: { 'x-note': PRIVATE },
+  body: { kind: 'json', value: { [PRIVATE]: PRIVATE } },
+};
+const specs = [
+  privateSpec('fails on one node', request, '1'),
+  privateSpec('fails everywhere', { ...request, path: '/version' }, '3'),
+  privateSpec('reads the database', { kind: 'sql', statement: `SELECT '${PRIVATE}'` }, '1'),
+];
+
+function runFrom(vantage?: string): RunRecord {
+  const waivers = [{ finding: 'spec-fails', culprits: [`spec:fails everywhere ${PRIVATE}`], reason: 'known', expires: '2031-01-01' }];
+  const record = partRecord(healthy(), {
+    cluster: { specs, waivers },
+    checks: [specsCheck],
+    ...(vantage === undefined ? {} : { vantage }),
+    edits: [
+      instead(http(), answered(200, { version: '1' })),
+      instead(http({ node: 'aisbf-2', path: '/api/Zeppelin' }), answered(200, { version: '2' })),
+    ],
+  });
+  return { ...record, started: { ...record.started, selection: { part: specs.map(({ name }) => name) } } };
+}
+
+function resultsOf(record: RunRecord) {
+  const { view, document } = assess(record, allChecks, { now });
+  return {
+    cases: view.cells.map(({ cell, verdict }) => [cell.node, verdict.status, verdict.code]),
+    findings: document.findings.map(({ id, waived }) => [id, waived !== null]),
+  };
+}
+
+test.each([
+  ['one run', () => runFrom()],
+  ['a merged run', () => mergeRecords([runFrom('home'), runFrom('office')])],
+])('the export of %s has the results and findings of its specs, and none of their texts', (_, make) => {
+  const record = make();
+  const { text, isFaithful } = exportRecord(record, allChecks, { words: publicWords(), name: 'ticket.ndjson', now });
+  expect(text).not.toMatch(/replica|Zeppelin|x-note/i);
+  const events = text.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []));
+  expect(resultsOf(record).findings).toEqual([
+    ['spec-fails-on-component', false],
+    ['spec-fails', true],
+  ]);
+  expect(resultsOf(recordOf(events))).toEqual(resultsOf(record));
+  expect(isFaithful).toBe(true);
+});
