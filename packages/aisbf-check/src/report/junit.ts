@@ -78,8 +78,9 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   testCase.className(spec.file).name(specTestName(cell));
   testCase.file(failure?.file ?? spec.file).time((specDataOf(verdict).latencyMs ?? 0) / 1000);
   onBuild(testCase, (element) => element.att('line', (failure?.at ?? spec.at).line));
-  const properties = { id, node: cell.node, entry: cell.entry, identity: cell.identity };
-  for (const [name, value] of Object.entries(properties)) if (value !== undefined) testCase.property(name, value);
+  // Properties on thousands of passed tests would make the file several times as slow to build. Their names say the same.
+  const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
+  for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
 }
 
