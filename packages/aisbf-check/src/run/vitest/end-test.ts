@@ -7,8 +7,10 @@ export function errorOf({ state, message, position, codeFrame, diff }: TestOutco
   // Allure shows an AssertionError as failed, and any other error as broken.
   error.name = state === 'failed' ? 'AssertionError' : 'Error';
   // Vitest would read a line of the message that begins with "at" as a stack frame.
-  const heading = `${error.name}: ${message.replaceAll('\n', ' ')}`;
-  error.stack = position === undefined ? heading : `${heading}\n    at ${position.file}:${position.line}:${position.column}`;
+  const heading = `${error.name}: ${message.replace(/\n\s*(?=at )/g, ' ')}`;
+  // Without any frame, Vitest 3 parses the message as a stack of Firefox, which takes minutes for a line with many quotes.
+  const frame = position === undefined ? 'aisbf-check (native)' : `${position.file}:${position.line}:${position.column}`;
+  error.stack = `${heading}\n    at ${frame}`;
   if (codeFrame !== undefined) Object.assign(error, { codeFrame });
   if (diff === undefined) return error;
   return Object.assign(error, { showDiff: true, expected: JSON.parse(diff.expected), actual: JSON.parse(diff.actual) });

@@ -79,6 +79,11 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       endRun();
       files = await selectedFiles(context, specifications, specFiles.all);
     },
+    onTestCaseReady({ id, module }) {
+      // The worker runs findings although a name filter excludes them. Reporters read this copy of the task, which still says `skip`.
+      const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
+      if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
+    },
     onTestRunEnd: endRun,
   };
   vitest.config.reporters.push(reporter);
