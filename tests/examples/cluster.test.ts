@@ -1,6 +1,6 @@
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -18,12 +18,15 @@ import { withFault } from '../support/with-fault.js';
  */
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const MINUTES = 60_000;
+const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 
 const results = z.object({
   testResults: z.array(
     z.object({
       name: z.string(),
-      assertionResults: z.array(z.object({ fullName: z.string(), status: z.string(), failureMessages: z.array(z.string()) })),
+      assertionResults: z.array(
+        z.object({ ancestorTitles: z.array(z.string()), title: z.string(), status: z.string(), failureMessages: z.array(z.string()) }),
+      ),
     }),
   ),
 });
@@ -32,13 +35,17 @@ let project: string;
 let lab: Lab;
 
 beforeAll(async () => {
-  project = await mkdtemp(join(tmpdir(), 'aisbf-check-example-'));
+  project = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check-example-')));
   await cp(join(root, 'examples', 'cluster'), project, { recursive: true });
   const tarballs = await packInto(project);
   // Its package.json names a package that makes Allure's pages only.
   await execa('npm', ['pkg', 'delete', 'devDependencies'], { cwd: project });
   await install(project, tarballs['aisbf-check'], ...VITEST);
-  lab = await startLab({ nodes: 3, engine: 'auto' });
+  const script = [
+    { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: {} } },
+    { when: { contains: 'as JSON' }, json: { topic: 'shipping' } },
+  ];
+  lab = await startLab({ nodes: 3, engine: 'auto', script });
 }, 10 * MINUTES);
 
 afterAll(async () => {
@@ -46,8 +53,8 @@ afterAll(async () => {
   await rm(project, { recursive: true, force: true });
 }, 2 * MINUTES);
 
-/** Runs the example's suite as `npm test` does there. */
-async function suite(clusterFile = 'aisbf-check.yaml', testFile = 'cluster.test.ts') {
+/** Runs Vitest in a folder of the project, as `npm test` does. Tests are named as in its verbose output. */
+async function suite(folder: string, clusterFile = 'aisbf-check.yaml') {
   const addresses = Object.fromEntries(lab.nodes.map(({ url }, index) => [`NODE_${index + 1}_URL`, url]));
   const env = {
     ...lab.env,
@@ -58,50 +65,61 @@ async function suite(clusterFile = 'aisbf-check.yaml', testFile = 'cluster.test.
     XDG_CACHE_HOME: project,
     CI: '1',
   };
-  const { stdout, exitCode } = await execa('npm', ['test', '--silent', '--', testFile, '--reporter=json'], {
-    cwd: project,
-    env,
-    reject: false,
-  });
-  const tests = results.parse(JSON.parse(stdout)).testResults.flatMap(({ assertionResults }) => assertionResults);
+  const output = join(project, 'results.json');
+  await rm(output, { force: true });
+  const words = ['test', '--silent', '--', '--root', folder, '--reporter=json', `--outputFile=${output}`];
+  const { exitCode } = await execa('npm', words, { cwd: project, env, reject: false });
+  const tests = results.parse(JSON.parse(await readFile(output, 'utf8'))).testResults.flatMap(({ name: file, assertionResults }) =>
+    assertionResults.map(({ ancestorTitles, title, ...result }) => ({
+      name: [relative(folder, file), ...ancestorTitles, title].join(' > '),
+      ...result,
+    })),
+  );
   return { exitCode, tests };
 }
 
-test('is green on a healthy cluster, with a test for each route on every node', { timeout: 5 * MINUTES }, async () => {
-  const { exitCode, tests } = await suite();
-  expect(tests.filter(({ status }) => status === 'failed')).toEqual([]);
-  const passed = tests.filter(({ status }) => status === 'passed').map(({ fullName }) => fullName);
-  for (const node of ['aisbf-1', 'aisbf-2', 'aisbf-3'])
-    for (const route of ['chat-default', 'support-private-rotation', 'coding-default'])
-      expect(passed).toContain(`${route} as admin on ${node}`);
-  expect(passed.filter((name) => name.endsWith('offers the support rotation'))).toHaveLength(3);
+test('is green on a healthy cluster, with a test for each spec on every node', { timeout: 5 * MINUTES }, async () => {
+  const { exitCode, tests } = await suite(project);
+  const others = tests.filter(({ status }) => status !== 'passed');
+  // The example does not allow changes.
+  expect(others).toMatchObject(NODES.map((id) => ({ name: expect.stringMatching(`a rotation saved .* on ${id}$`), status: 'skipped' })));
+  const names = tests.map(({ name }) => name);
+  for (const id of NODES) {
+    expect(names).toContain(`specs/playbook.yaml > autoselect:chat-default answers > on ${id}`);
+    expect(names).toContain(`specs/support-bot.yaml > the bot looks up the order > on ${id}`);
+  }
   expect(exitCode).toBe(0);
 });
 
-test('with all that its comments offer: the first test names a node that lacks a rotation', { timeout: 5 * MINUTES }, async () => {
+test('with all that its comments offer: a finding names a node that lacks a rotation', { timeout: 5 * MINUTES }, async () => {
   const commented = await readFile(join(project, 'aisbf-check.yaml'), 'utf8');
   await writeFile(join(project, 'whole.yaml'), commented.replace(/# (?=- |[a-z]+: )/g, ''));
-  const { exitCode, tests } = await withFault(lab, 'node-lacks-rotation:aisbf-2', () => suite('whole.yaml'));
-  expect(tests[0]).toMatchObject({ fullName: expect.stringMatching(/^finding: .*aisbf-2/), status: 'failed' });
-  const statuses = new Map(tests.map(({ fullName, status }) => [fullName, status]));
+  const { exitCode, tests } = await withFault(lab, 'node-lacks-rotation:aisbf-2', () => suite(project, 'whole.yaml'));
+  const findings = tests.filter(({ name, status }) => name.includes('> finding: ') && status === 'failed');
+  expect(findings).toMatchObject([{ name: expect.stringContaining('aisbf-2') }]);
+  const statuses = new Map(tests.map(({ name, status }) => [name, status]));
   expect(statuses.size).toBe(tests.length);
-  expect(statuses.get('aisbf-2 has the same rotations as the other nodes')).toBe('failed');
-  expect(statuses.get('aisbf-3 has the same rotations as the other nodes')).toBe('passed');
-  expect(statuses.get('greeting as admin on aisbf-1')).toBe('passed');
+  expect(statuses.get('specs/playbook.yaml > rotation:support-private-rotation answers > on aisbf-2')).toBe('failed');
+  expect(statuses.get('specs/playbook.yaml > rotation:support-private-rotation answers > on aisbf-3')).toBe('passed');
+  expect(statuses.get('specs/playbook.yaml > the node is healthy > through the balancer')).toBe('passed');
   expect(exitCode).toBe(1);
 });
 
-test('the spec at the top of README gives the tests shown there', { timeout: 5 * MINUTES }, async () => {
+test('the files at the top of README give the tests shown there', { timeout: 5 * MINUTES }, async () => {
   const readme = await readFile(join(root, 'README.md'), 'utf8');
-  const [spec = '', code = '', shown = ''] = [...readme.matchAll(/^```\w+\n(.*?)\n```$/gms)].map(([, block]) => block);
+  const folder = join(project, 'readme');
   const addresses = lab.nodes.map(({ url }) => url);
-  await writeFile(
-    join(project, 'readme.yaml'),
-    spec.replace(/https?:[^"]+/g, () => addresses.shift() ?? ''),
-  );
-  await writeFile(join(project, 'readme.test.ts'), code);
+  // The first line of each block that is a file names it.
+  for (const [, text = '', name = ''] of readme.matchAll(/^```(?:yaml|ts)\n((?:#|\/\/) (\S+)\n.*?)^```$/gms)) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeFile(
+      join(folder, name),
+      text.replace(/https?:[^"]+/g, () => addresses.shift() ?? ''),
+    );
+  }
   const { fault, place } = findFault('node-on-sqlite:aisbf-3', lab.spec);
-  const { tests } = await withFaults([fault.on(lab, place)], () => suite('readme.yaml', 'readme.test.ts'));
+  const { tests } = await withFaults([fault.on(lab, place)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
   const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
-  expect(tests.map(({ status, fullName }) => `${marks[status]} ${fullName}`)).toEqual(shown.split('\n'));
+  const shown = /^```text\n(.*?)\n```$/ms.exec(readme)?.[1];
+  expect(tests.map(({ status, name }) => `${marks[status]} ${name}`)).toEqual(shown?.split('\n'));
 });
