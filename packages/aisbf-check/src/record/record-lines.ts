@@ -38,6 +38,17 @@ async function* bytesOf(path: string): AsyncIterable<Buffer> {
   }
 }
 
+const LINE_FEED = 0x0a;
+
+function countLineFeeds(bytes: Buffer): number {
+  let count = 0;
+  for (let at = bytes.indexOf(LINE_FEED); at !== -1; at = bytes.indexOf(LINE_FEED, at)) {
+    // A call of `indexOf` for each of many empty lines would be slow.
+    for (; bytes[at] === LINE_FEED; at++) count++;
+  }
+  return count;
+}
+
 /**
  * Refuses a file that is too large before any of it is parsed, which is many times slower than unpacking it. A pipe can be read only once, so it is
  * counted while it is parsed.
@@ -49,9 +60,12 @@ export async function checkFileSize(path: string): Promise<void> {
     if (!file.isFile()) return;
     checkBytes(file.size);
     let size = 0;
+    let lines = 0;
     for await (const bytes of bytesOf(path)) {
       size += bytes.length;
+      lines += countLineFeeds(bytes);
       checkBytes(size);
+      checkLines(lines);
     }
   } catch (error) {
     // Reading the file meets every other error again, and explains it.
