@@ -6,10 +6,11 @@ import type { StepCall } from '../step-call.js';
 export type JsonFields = { readonly [field: string]: Json };
 
 /** A chat that sets no limit gets this one. It is enough for a tool call or a short JSON answer. */
-export const DEFAULT_MAX_TOKENS = 256;
+const DEFAULT_MAX_TOKENS = 256;
 
+/** Nodes drop `max_completion_tokens`, so its value is sent as `max_tokens` too. */
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
-  'max_tokens' in fields || 'max_completion_tokens' in fields ? fields : { ...fields, max_tokens: DEFAULT_MAX_TOKENS };
+  'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
 function marked(message: Json, marker: string): Json {
   if (!isJsonObject(message)) return message;
