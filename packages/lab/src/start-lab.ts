@@ -1,5 +1,6 @@
 import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
+import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
 import { UPSTREAM_HEADER } from './balancer-upstreams.js';
 import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
@@ -19,6 +20,7 @@ import { disguise } from './spec/disguise.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrow } from './spec/narrow.js';
 import type { LabSpec } from './spec/spec.js';
+import { upstreamNames } from './upstreams/upstream-hosts.js';
 import type { PlannedVariation } from './variations/plan-variation.js';
 
 /** A released node loads a library at the first call of a provider, and blocks meanwhile; the second one waits for that. */
@@ -39,6 +41,15 @@ export function specFor(
   const { identities, routes } = options;
   const spec = narrow(whole, { ...(identities === undefined ? {} : { identities }), ...(routes === undefined ? {} : { routes }) });
   return options.disguise === undefined ? spec : disguise(spec, options.disguise.seed);
+}
+
+/** @throws LabUsageError for a malformed rule or an unknown provider */
+function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptRule[] {
+  try {
+    return parseScript(script, upstreamNames(spec));
+  } catch (cause) {
+    throw new LabUsageError(cause instanceof Error ? cause.message : String(cause), { cause });
+  }
 }
 
 async function kindFor(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
@@ -124,6 +135,7 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
 
 async function start(options: LabOptions, variation?: PlannedVariation): Promise<Lab> {
   const spec = specFor(options);
+  const script = scriptFor(options, spec);
   const wanted = (options.faults ?? []).map((request) => findFault(request, spec));
   const nodeKind = await kindFor(
     options,
@@ -159,7 +171,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     throw notStarted(cause);
   });
   try {
-    if (options.script !== undefined) await lab.upstreams.script(options.script);
+    if (script.length > 0) await lab.upstreams.script(script);
     const faults = wanted.map(({ fault, place: target }) => fault.on(lab, target));
     lab.place(faults);
     await (variation === undefined ? settle(lab, faults, asShippedBroken(options, spec)) : settleVaried(lab, faults, variation));

@@ -21,6 +21,8 @@ function demandKnown(kind: string, wanted: readonly string[] | undefined, known:
  * @throws LabUsageError for one that is not there, or where nothing is left
  */
 export function narrow(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
+  // A user's cluster file may have specs and no route.
+  if (identities === undefined && routes === undefined) return spec;
   const ids = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
   demandKnown('identity', identities, ids(spec.identities));
   demandKnown('route', routes, ids(spec.routes));

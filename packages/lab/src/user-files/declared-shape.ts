@@ -13,6 +13,7 @@ const PROVIDER_TYPE = 'kilo';
 const DEFAULT_PROVIDERS = ['alpha', 'beta'];
 const DEFAULT_MODEL = 'chat-model';
 
+const isChat = ({ messages }: ModelCall): boolean => messages.length > 0;
 const isGlobalModel = (model: string): boolean => parseModel(model)?.kind.startsWith('user-') === false;
 
 /** The providers that every `servedBy` of these calls accepts. Specs that contradict each other get those of the first. */
@@ -53,7 +54,7 @@ function withRole(identity: Identity, { routes, identities }: Cluster, calls: re
   const callsGlobal = ({ model, identities: callers }: Route | ModelCall) =>
     isGlobalModel(model) && tokens.some(({ id }) => callers.includes(id));
   // Embeddings and the like reach global providers whatever the role.
-  const chats = calls.filter(({ body }) => typeof body === 'object' && body !== null && 'messages' in body).filter(callsGlobal);
+  const chats = calls.filter(isChat).filter(callsGlobal);
   const isAdmin = chats.some(({ shouldSucceed }) => shouldSucceed);
   // A route without `identities` names every identity, also one that a spec expects to be refused.
   const callsRoute = routes.some((route) => callsGlobal(route) && (route.listsIdentities === true || chats.length === 0));
@@ -82,14 +83,15 @@ export function declaredShape(declared: Cluster): RecordedShape {
   }
   const calls = specCalls(declared.specs ?? []);
   const succeeding = calls.filter(({ model, shouldSucceed }) => shouldSucceed && parseModel(model) !== undefined);
-  const specRoutes = succeeding.map(({ model, identities }): Route => ({ id: model, model, identities, expect: { status: 200 } }));
-  const routes = [...declared.routes, ...specRoutes];
+  const routeOf = ({ model, identities }: ModelCall): Route => ({ id: model, model, identities, expect: { status: 200 } });
+  const routes = [...declared.routes, ...succeeding.map(routeOf)];
   const cluster: Cluster = {
     ...declared,
     // Specs may name a drained node, so it runs like any other.
     nodes: declared.nodes.map(({ drain: _drain, ...node }) => node),
     identities: declared.identities.map((identity) => withRole(identity, declared, calls)),
-    routes,
+    // A provider's first model becomes a member of rotations, so it must not be one for embeddings.
+    routes: [...declared.routes, ...succeeding.filter(isChat).map(routeOf)],
   };
   const shape = clusterShape(cluster, listingsFor(succeeding, routes), parseModel);
   const { spec } = shape;

@@ -27,15 +27,14 @@ function answerFor(assertion: Assertion): ScriptRule | undefined {
 }
 
 /** The longest part of the last message that has no variable. The checker's marker may stand before or after any message. */
-function promptOf(body: unknown): string {
-  const messages = typeof body === 'object' && body !== null && 'messages' in body && Array.isArray(body.messages) ? body.messages : [];
+function promptOf(messages: readonly unknown[]): string {
   const { text } = readCompletion({ messages: messages.slice(-1) });
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';
 }
 
-function rulesFor({ model, body, expect }: ModelCall): readonly ScriptRule[] {
+function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[] {
   const target = parseModel(model);
-  const when = { ...(target?.kind === 'provider' ? { provider: target.id, model: target.model } : {}), contains: promptOf(body) };
+  const when = { ...(target?.kind === 'provider' ? { provider: target.id, model: target.model } : {}), contains: promptOf(messages) };
   return expect.flatMap((assertion) => answerFor(assertion) ?? []).map((answer) => ({ when, ...answer }));
 }
 

@@ -1,20 +1,23 @@
 import type { Cluster } from 'aisbf-check';
+import { z } from 'zod';
 
 type Spec = NonNullable<Cluster['specs']>[number];
 type Step = Spec['steps'][number];
 export type Assertion = Step['expect'][number];
 
-/** A request for a model that a spec or a route makes. */
+/** A request for a model that a spec makes. */
 export interface ModelCall {
   /** As it is written, in either grammar. */
   readonly model: string;
   readonly identities: readonly string[];
-  /** The request's body, as far as the file gives it. */
-  readonly body: unknown;
+  /** The messages of a chat. Other requests, such as embeddings, have none. */
+  readonly messages: readonly unknown[];
   readonly expect: readonly Assertion[];
   /** False if the spec expects a refusal or an error status. */
   readonly shouldSucceed: boolean;
 }
+
+const modelRequestSchema = z.object({ model: z.string(), messages: z.array(z.unknown()).catch([]) });
 
 function bodyOf({ action }: Step): unknown {
   if (action.kind === 'chat') return { ...action.fields, model: action.model };
@@ -34,11 +37,10 @@ function expectsFailure(assertion: Assertion): boolean {
 export function specCalls(specs: readonly Spec[]): readonly ModelCall[] {
   return specs.flatMap((spec) =>
     spec.steps.flatMap((step): readonly ModelCall[] => {
-      const body = bodyOf(step);
-      const model = typeof body === 'object' && body !== null && 'model' in body ? body.model : undefined;
-      if (typeof model !== 'string' || model.includes('{{')) return [];
+      const request = modelRequestSchema.safeParse(bodyOf(step)).data;
+      if (request === undefined || request.model.includes('{{')) return [];
       const identities = step.as === undefined ? spec.identities : [step.as];
-      return [{ model, identities, body, expect: step.expect, shouldSucceed: !step.expect.some(expectsFailure) }];
+      return [{ ...request, identities, expect: step.expect, shouldSucceed: !step.expect.some(expectsFailure) }];
     }),
   );
 }

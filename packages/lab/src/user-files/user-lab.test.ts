@@ -56,8 +56,8 @@ test('the lab has the declared nodes and users, and the models that specs expect
     environments: { production: { cachePrefix: 'shop:' } },
     routes: [{ id: 'public' }],
     providers: [
-      { id: 'own', type: 'kilo', model: 'embed' },
       { id: 'partner', type: 'kilo' },
+      { id: 'own', type: 'kilo', model: 'chat-model', otherModels: ['embed'] },
     ],
     rotations: [{ id: 'support-choice', members: [{ provider: 'partner' }] }, { id: 'public' }],
     autoselects: [{ id: 'support', choices: ['support-choice'], selectionModel: 'partner/chat-model' }],
