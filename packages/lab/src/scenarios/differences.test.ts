@@ -23,13 +23,14 @@ test.each([
   expect(failureDifferences(failsOnB(because), results)).toEqual(differences);
 });
 
-test('the finding must be the only one, with the stated fields and exactly the stated suspects', () => {
+test('the findings must be the stated ones, with the stated fields and exactly the stated suspects', () => {
   const found = { id: 'node-down', symptom: null, layer: 'node', fix: null, culprits: [{ factor: 'node', level: 'b' }] } as const;
-  expect(findingDifferences({ layer: 'node', suspects: ['node b'] }, [found])).toEqual([]);
-  expect(findingDifferences({ layer: 'cache', suspects: [] }, [found])).toEqual([
-    "expected the finding's layer to be cache, but got node",
-    "expected the finding's suspects to be [], but got [node b]",
+  const unexpected = 'unexpected finding { id: node-down, layer: node, suspects: [node b] }';
+  expect(findingDifferences([{ layer: 'node', suspects: ['node b'] }], [found])).toEqual([]);
+  expect(findingDifferences([{ layer: 'cache', suspects: ['node b'] }], [found])).toEqual([
+    'missing finding { layer: cache, suspects: [node b] }',
+    unexpected,
   ]);
-  expect(findingDifferences({ suspects: ['node b'] }, [found, found])).toEqual(['expected one finding, but got node-down, node-down']);
-  expect(findingDifferences({ suspects: [] }, [])).toEqual(['expected one finding, but got none']);
+  expect(findingDifferences([{ suspects: [] }], [found])).toEqual(['missing finding { suspects: [] }', unexpected]);
+  expect(findingDifferences([{ suspects: ['node b'] }], [found, found])).toEqual([unexpected]);
 });

@@ -1,4 +1,5 @@
 import type { Finding, JudgedCase } from 'aisbf-check';
+import { xor } from 'es-toolkit';
 import type { Scenario } from './scenario-file.js';
 
 /** The result of one spec on one target. */
@@ -47,18 +48,29 @@ type ComparedFinding = Pick<Finding, 'id' | 'symptom' | 'layer' | 'fix' | 'culpr
 
 const FINDING_KEYS = ['id', 'symptom', 'layer', 'fix'] as const;
 
-/** The diagnosis must have the scenario's finding, and no other. */
-export function findingDifferences(expected: Scenario['finding'], findings: readonly ComparedFinding[]): readonly string[] {
-  const [found] = findings;
-  if (found === undefined || findings.length > 1) {
-    return [`expected one finding, but got ${findings.map(({ id }) => id).join(', ') || 'none'}`];
+type ExpectedFinding = Scenario['finding'][number];
+
+function describeFinding(finding: ExpectedFinding): string {
+  const fields = FINDING_KEYS.flatMap((key) => (finding[key] === undefined ? [] : [`${key}: ${finding[key]}`]));
+  return `{ ${[...fields, `suspects: [${finding.suspects.join(', ')}]`].join(', ')} }`;
+}
+
+function asInScenario({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
+  const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`);
+  return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
+}
+
+const fits = (expected: ExpectedFinding, found: ExpectedFinding): boolean =>
+  FINDING_KEYS.every((key) => (expected[key] ?? found[key]) === found[key]) && xor(expected.suspects, found.suspects).length === 0;
+
+/** The diagnosis must have the scenario's findings, in any order, and no other. */
+export function findingDifferences(expected: readonly ExpectedFinding[], findings: readonly ComparedFinding[]): readonly string[] {
+  const unmatched = findings.map(asInScenario);
+  const differences: string[] = [];
+  for (const finding of expected) {
+    const index = unmatched.findIndex((found) => fits(finding, found));
+    if (index === -1) differences.push(`missing finding ${describeFinding(finding)}`);
+    else unmatched.splice(index, 1);
   }
-  const listed = (suspects: readonly string[]): string => `[${suspects.toSorted().join(', ')}]`;
-  const suspects = found.culprits.map(({ factor, level }) => `${factor} ${level}`);
-  return [
-    ...FINDING_KEYS.map((key) => ({ key, wanted: expected[key], actual: found[key] })),
-    { key: 'suspects', wanted: listed(expected.suspects), actual: listed(suspects) },
-  ]
-    .filter(({ wanted, actual }) => wanted !== undefined && wanted !== actual)
-    .map(({ key, wanted, actual }) => `expected the finding's ${key} to be ${wanted}, but got ${actual}`);
+  return [...differences, ...unmatched.map((found) => `unexpected finding ${describeFinding(found)}`)];
 }

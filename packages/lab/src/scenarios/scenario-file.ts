@@ -5,6 +5,15 @@ import { readDataFile } from '../user-files/read-data-file.js';
 
 const oneOrMore = z.union([z.string().transform((name) => [name]), z.array(z.string()).min(1)]);
 
+const findingSchema = z.strictObject({
+  id: z.string().optional(),
+  symptom: z.string().optional(),
+  layer: z.string().optional(),
+  fix: z.string().optional(),
+  /** Each reads `FACTOR LEVEL`, such as `node aisbf-2`. */
+  suspects: z.array(z.string()),
+});
+
 const scenarioSchema = z.strictObject({
   name: z.string(),
   /** The lab's own cluster, or the path of a cluster file. */
@@ -26,14 +35,7 @@ const scenarioSchema = z.strictObject({
       because: z.string().default(''),
     }),
   ),
-  finding: z.strictObject({
-    id: z.string().optional(),
-    symptom: z.string().optional(),
-    layer: z.string().optional(),
-    fix: z.string().optional(),
-    /** Each reads `FACTOR LEVEL`, such as `node aisbf-2`. */
-    suspects: z.array(z.string()),
-  }),
+  finding: z.union([findingSchema.transform((finding) => [finding]), z.array(findingSchema)]),
   exitCode: z.int().default(1),
 });
 

@@ -39,6 +39,24 @@ async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Pro
   }
 }
 
+/** Makes one run: of every check, or with `onlySpecs` of all specs or the named ones. */
+type CheckLab = (onlySpecs?: Pick<RunChecksOptions, 'specs'>) => Promise<RunChecksResult>;
+
+async function differencesWithFault(scenario: Scenario, check: CheckLab): Promise<readonly string[]> {
+  const { view, document } = await check();
+  const results = specResultsOf(view.cells);
+  // A run sends no more chats where one has failed, so a built-in check may keep a spec from failing. Such specs run again, alone.
+  const withheld = scenario.fails
+    .map(({ spec }) => spec)
+    .filter((name) => results.some(({ spec, status }) => spec === name && status === 'not-evaluated'));
+  const repeated = withheld.length === 0 ? [] : specResultsOf((await check({ specs: withheld })).view.cells);
+  return [
+    ...failureDifferences(scenario, [...results, ...repeated]),
+    ...findingDifferences(scenario.finding, document.findings),
+    ...(document.exitCode === scenario.exitCode ? [] : [`expected the exit code ${scenario.exitCode}, but got ${document.exitCode}`]),
+  ];
+}
+
 /** Runs scenarios one after the other. Consecutive scenarios with the same cluster share a lab. */
 export class ScenarioRunner implements AsyncDisposable {
   readonly #options: ScenarioOptions;
@@ -90,27 +108,26 @@ export class ScenarioRunner implements AsyncDisposable {
   }
 
   async #runIn(lab: Lab, scenario: Scenario, plan: ScenarioLab, assertions: LabAssertions | undefined): Promise<void> {
-    const check = async (fault: string | undefined): Promise<RunChecksResult> => {
+    const check: CheckLab = async (onlySpecs) => {
       await clearResponseCaches(lab);
-      await assertions?.(lab, fault);
       await sendStagingChats(lab, scenario);
       const { cluster, checks } = await loadSubject(lab, scenario, plan);
-      const selected = fault === undefined ? checks.filter(({ id }) => id === 'specs') : checks;
-      return (this.#options.runChecks ?? runChecks)({ cluster, checks: selected, env: lab.env });
+      const selection = onlySpecs === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...onlySpecs };
+      return (this.#options.runChecks ?? runChecks)({ cluster, env: lab.env, ...selection });
+    };
+    const assert = async (fault: string | undefined): Promise<void> => {
+      await clearResponseCaches(lab);
+      await assertions?.(lab, fault);
     };
 
     await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
-    const healthy = await check(undefined);
-    demandNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf(healthy.view.cells)));
+    await assert(undefined);
+    demandNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf((await check({})).view.cells)));
 
     for (const name of scenario.fault) {
       const { fault, place } = findFault(name, lab.spec);
-      const { view, document } = await withFaults([fault.on(lab, place)], () => check(name), { provesAbsence: false });
-      demandNoDifferences(scenario, `with ${name}`, [
-        ...failureDifferences(scenario, specResultsOf(view.cells)),
-        ...findingDifferences(scenario.finding, document.findings),
-        ...(document.exitCode === scenario.exitCode ? [] : [`expected the exit code ${scenario.exitCode}, but got ${document.exitCode}`]),
-      ]);
+      const compare = () => assert(name).then(() => differencesWithFault(scenario, check));
+      demandNoDifferences(scenario, `with ${name}`, await withFaults([fault.on(lab, place)], compare, { provesAbsence: false }));
     }
   }
 }
