@@ -12,6 +12,7 @@ import { type ModelCall, specCalls } from './spec-calls.js';
 const PROVIDER_TYPE = 'kilo';
 const DEFAULT_PROVIDERS = ['alpha', 'beta'];
 const DEFAULT_MODEL = 'chat-model';
+const SPARE_AUTOSELECT = 'autoselect:unused';
 
 const isChat = ({ messages }: ModelCall): boolean => messages.length > 0;
 const isGlobalModel = (model: string): boolean => parseModel(model)?.kind.startsWith('user-') === false;
@@ -67,6 +68,12 @@ function withAllModels(provider: SpecProvider, routes: readonly Route[]): SpecPr
   return { ...provider, otherModels: uniq(models).filter((model) => model !== provider.model) };
 }
 
+/** A released node refuses to start without an autoselect. */
+function withAutoselect(routes: readonly Route[]): readonly Route[] {
+  if (routes.some(({ model }) => parseModel(model)?.kind === 'autoselect')) return routes;
+  return [...routes, { id: SPARE_AUTOSELECT, model: SPARE_AUTOSELECT, identities: [], expect: { status: 200 } }];
+}
+
 /** The model that chooses sees the prompt too, so it must be one that `servedBy` accepts. */
 function withOwnSelector(autoselect: SpecAutoselect, rotations: readonly SpecRotation[]): SpecAutoselect {
   const member = rotations.find(({ id }) => id === autoselect.choices[0])?.members[0];
@@ -91,7 +98,7 @@ export function declaredShape(declared: Cluster): RecordedShape {
     nodes: declared.nodes.map(({ drain: _drain, ...node }) => node),
     identities: declared.identities.map((identity) => withRole(identity, declared, calls)),
     // A provider's first model becomes a member of rotations, so it must not be one for embeddings.
-    routes: [...declared.routes, ...succeeding.filter(isChat).map(routeOf)],
+    routes: withAutoselect([...declared.routes, ...succeeding.filter(isChat).map(routeOf)]),
   };
   const shape = clusterShape(cluster, listingsFor(succeeding, routes), parseModel);
   const { spec } = shape;

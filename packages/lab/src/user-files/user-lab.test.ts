@@ -64,6 +64,11 @@ test('the lab has the declared nodes and users, and the models that specs expect
   });
 });
 
+test('a lab has an autoselect even if nothing names one, because released nodes need it', async () => {
+  const { shape } = planLabFor((await load('nodes: [http://node.invalid]')).cluster).options;
+  expect(shape?.spec).toMatchObject({ routes: [], autoselects: [{ id: 'unused', choices: ['only-choice'] }] });
+});
+
 test('the providers give the answers that specs expect, the longest prompt first', async () => {
   expect(planLabFor((await load(CLUSTER)).cluster).options.script).toEqual([
     { when: { contains: 'Where is order' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
