@@ -4,7 +4,7 @@ import { startFakeAisbf } from 'fake-aisbf';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, type TinyNodeOptions, tinyClusterFile } from '../cli/tiny-node.js';
-import { aProject, pluginConfig } from './project.js';
+import { aProject, PLAIN_CONFIG, pluginConfig } from './project.js';
 
 async function startNodes(...options: readonly TinyNodeOptions[]): Promise<readonly TinyNode[]> {
   const nodes = await Promise.all(options.map(startTinyNode));
@@ -104,7 +104,7 @@ test.each([
   [
     'clusterTests',
     {
-      'vitest.config.mjs': 'export default { test: { server: { deps: { external: [/dist/] } } } };',
+      'vitest.config.mjs': PLAIN_CONFIG,
       'a.test.mjs': "import { clusterTests } from 'aisbf-check/vitest';\nawait clusterTests({ names: 'sentence' });",
     },
   ],

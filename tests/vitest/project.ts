@@ -6,10 +6,14 @@ import { onTestFinished } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 
-/** A configuration with the plugin. Vitest loads an installed package as it is, and would transform this linked one. */
+/** Vitest loads an installed package as it is, and would take seconds to transform this linked one. */
+const AS_INSTALLED = 'test: { server: { deps: { external: [/dist/] } } }';
+
+export const PLAIN_CONFIG = `export default { ${AS_INSTALLED} };`;
+
 export const pluginConfig = (options = '{}', otherPlugin = ''): string => `
 import { aisbfCheck } from 'aisbf-check/vitest';
-export default { plugins: [aisbfCheck(${options}), ${otherPlugin}], test: { server: { deps: { external: [/dist/] } } } };`;
+export default { plugins: [aisbfCheck(${options}), ${otherPlugin}], ${AS_INSTALLED} };`;
 
 /** Makes a project outside the checkout that has aisbf-check and Vitest. It is removed when the test ends. */
 export async function aProject(files: Readonly<Record<string, string>>, env: Readonly<Record<string, string>> = {}) {

@@ -1,13 +1,16 @@
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { startFakeAisbf } from 'fake-aisbf';
+import { afterAll, expect, test, vi } from 'vitest';
 import { FailedProviders } from '../../packages/aisbf-check/src/run/vitest/failed-providers.js';
 import type { AisbfCheckOptions } from '../../packages/aisbf-check/src/run/vitest/plugin/options.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { testFilesOf } from '../../packages/aisbf-check/src/run/vitest/plugin/test-files.js';
 import { startTinyNode, tinyClusterFile } from '../cli/tiny-node.js';
 import { aProject } from './project.js';
 
 const node = await startTinyNode();
 afterAll(() => node[Symbol.asyncDispose]());
+afterAll(() => void vi.unstubAllEnvs());
 
 const FAILING = 'name: a, request: GET /, expect: { json: { message: hello } }';
 const CHAT = 'name: a, as: nobody, chat: { model: p/m, prompt: hi }';
@@ -19,7 +22,7 @@ async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = 
     'a.yaml': `- { ${spec} }`,
   });
   const file = join(folder, 'a.yaml');
-  const job = { options: { cluster: join(folder, 'aisbf-check.yaml'), ...options }, sessionFolder: folder, withAllure: false };
+  const job = { options: { ...options, cluster: join(folder, 'aisbf-check.yaml') }, sessionFolder: folder, withAllure: false };
   const { testsOf, retry } = await runSpecs({ ...job, isWatching: false, files: [{ file }] }, new AbortController().signal);
   const { findings, specs } = testsOf(file);
   const { id, outcome } = specs[0]?.tests[0] ?? expect.unreachable();
@@ -69,6 +72,30 @@ test('other checks run only if the options name them', async () => {
   expect(countListings()).toBe(0);
   await run(FAILING, '', { checks: 'all' });
   expect(countListings()).toBeGreaterThan(0);
+});
+
+test('routes and consistency are tests of the cluster file', async () => {
+  await using fake = await startFakeAisbf();
+  vi.stubEnv('FAKE_TOKEN', fake.globalToken);
+  const { folder } = await aProject({
+    'a.yaml': `- { ${FAILING} }`,
+    'aisbf-check.yaml': `name: fake
+nodes: [{ id: n1, url: "${fake.url}" }]
+identities: [{ id: ops, kind: global, token: "\${FAKE_TOKEN}" }]
+routes: [{ id: good, model: alpha/chat-model, expect: { maxTokens: 100000 } }, { id: bad, model: beta/chat-model, expect: { content: Paris } }]
+consistency: [{ id: root, request: GET /, project: providers, expect: equal, value: [alpha, beta] }]
+specs: [a.yaml]`,
+  });
+  const file = join(folder, 'aisbf-check.yaml');
+  expect(await testFilesOf(file)).toEqual([file, join(folder, 'a.yaml')]);
+  const job = { options: { cluster: file, allow: ['spends' as const] }, sessionFolder: folder, withAllure: false, isWatching: false };
+  const { specs } = (await runSpecs({ ...job, files: [{ file }] }, new AbortController().signal)).testsOf(file);
+  expect(specs.flatMap(({ name, tests }) => tests.map((listed) => `${name} > ${listed.name}: ${listed.outcome.state}`))).toEqual([
+    'route good > on n1: passed',
+    'route good > cost on n1: passed',
+    'route bad > on n1: failed',
+    'consistency root > on n1: passed',
+  ]);
 });
 
 test('a failed provider is spared until its cooldown has ended', async () => {

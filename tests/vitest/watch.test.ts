@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, test, vi } from 'vitest';
 import { onRerunOf } from '../../packages/aisbf-check/src/run/vitest/options.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
+import { PLAIN_CONFIG } from './project.js';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -28,6 +29,7 @@ async function aSession(clusterFile: string, env: Readonly<Record<string, string
   await symlink(join(root, 'node_modules', 'vitest'), join(folder, 'node_modules', 'vitest'));
   await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
   await writeFile(join(folder, 'aisbf-check.yaml'), clusterFile);
+  await writeFile(join(folder, 'vitest.config.mjs'), PLAIN_CONFIG);
   const file = join(folder, 'cluster.test.js');
   await writeFile(file, suite(0));
   let said = '';

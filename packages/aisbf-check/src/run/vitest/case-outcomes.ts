@@ -23,6 +23,8 @@ export interface OutcomeOptions {
   readonly withAllure: boolean;
   /** Vitest prints a code frame only for a file that it has loaded. Without the plugin, the outcome must bring its own. */
   readonly withCodeFrame?: boolean;
+  /** True skips a failed test of any check if its findings do not fail the run. The tests of specs are always treated so. */
+  readonly excusesChecks?: boolean;
 }
 
 const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly verdict: TestResult<SpecKind> } => isSpecCase(judged);
@@ -64,7 +66,14 @@ export class CaseOutcomes {
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
     const result = caseResult(judged, this.assessment.view);
-    return result === undefined ? { state: 'skipped', message: terminalText(judged.verdict.reason) } : plainOutcome(result);
+    if (result === undefined) return { state: 'skipped', message: terminalText(judged.verdict.reason) };
+    const excuse = this.options.excusesChecks === true && result.status !== 'pass' ? this.#excuseFor(judged) : undefined;
+    if (excuse !== undefined) return { state: 'skipped', message: terminalText(`${excuse}: ${result.reason}`) };
+    const [decisive] = judged.verdict.evidence;
+    return {
+      ...plainOutcome(result),
+      durationMs: decisive === undefined ? undefined : this.assessment.view.seen.get(decisive)?.durationMs,
+    };
   }
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
@@ -92,11 +101,11 @@ export class CaseOutcomes {
     return lacksPermission && this.assessment.view.ctx.cluster.require?.includes(SPECS_CHECK) !== true;
   }
 
-  /** Says why a spec that did not pass would not fail `gate`, if that is so. */
-  #excuseFor({ id, verdict }: JudgedCase, spec: Spec): string | undefined {
+  /** Says why a test that did not pass would not fail `gate`, if that is so. */
+  #excuseFor({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
     const { failOn } = this.options;
     const causes = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
-    if (verdict.status === 'fail' && spec.severity === 'warning' && failOn !== 'warning') return 'warning';
+    if (verdict.status === 'fail' && spec?.severity === 'warning' && failOn !== 'warning') return 'warning';
     const [cause] = causes;
     if (cause === undefined || causes.some((finding) => failsRun(finding, failOn))) return undefined;
     return cause.waived === null ? 'warning' : `waived ${waivedWords(cause.waived)}`;

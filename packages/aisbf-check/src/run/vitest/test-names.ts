@@ -8,7 +8,7 @@ const placeOf = ({ node, entry }: TestCase): readonly string[] => [
 ];
 
 /** The name of a test below the name of its spec: `on aisbf-1`, `as shop through the balancer`. */
-export function specTestName(testCase: TestCase, { identities }: Spec): string {
+export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'identities'>): string {
   const identity = identities.length > 1 ? [`as ${testCase.identity ?? NOBODY}`] : [];
   return [...identity, ...placeOf(testCase)].join(' ') || 'in the stores';
 }

@@ -28,7 +28,8 @@ export interface SelectedFile {
 
 /** What the runner process does in one run of Vitest. */
 export interface RunJob {
-  readonly options: AisbfCheckOptions<string>;
+  /** The path of the cluster file is absolute. */
+  readonly options: AisbfCheckOptions<string> & { readonly cluster: string };
   readonly sessionFolder: string;
   readonly withAllure: boolean;
   readonly isWatching: boolean;
@@ -39,7 +40,7 @@ export interface RunJob {
 /** The tests of one spec. */
 export interface SpecSuite {
   readonly name: string;
-  readonly location: Omit<Position, 'file'>;
+  readonly location: Omit<Position, 'file'> | undefined;
   readonly tests: readonly CaseTest[];
 }
 

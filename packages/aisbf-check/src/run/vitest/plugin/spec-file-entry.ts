@@ -23,7 +23,7 @@ function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof des
   const collector = describe(name, () => {
     for (const caseTest of tests) defineCaseTest(caseTest, retry);
     for (const task of [collector.suite, ...collector.tasks]) {
-      if (task === undefined || task.type === 'collector') continue;
+      if (location === undefined || task === undefined || task.type === 'collector') continue;
       task.meta.specLine = location.line;
       // Vitest would take the location from the generated code. Editors and `FILE:LINE` need that of the spec.
       if (inject('aisbfCheck').includeTaskLocation) task.location = location;
@@ -39,7 +39,7 @@ export async function defineSpecFile(file: string): Promise<void> {
   const { findings, specs } = reply.tests;
   for (const finding of findings) defineFindingTest(finding, retry);
   const [first] = specs.map(defineSpec);
-  if (first === undefined) test.skip('the cluster file no longer names this file');
+  if (first === undefined) test.skip('no spec of this file has a test');
   // A name filter selects specs. The findings about those specs must not be filtered out.
   beforeAll(() => {
     for (const task of first?.suite?.file.tasks ?? []) if (task.type === 'test') task.mode = 'run';

@@ -1,6 +1,7 @@
-import { groupBy, partition, sumBy } from 'es-toolkit';
+import { groupBy, sumBy } from 'es-toolkit';
 import { readBaseline } from '../../../cli/baseline.js';
 import { idsOf, narrowedBy, type Selected } from '../../../cli/select.js';
+import type { CaseId } from '../../../model/case-id.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import type { Document } from '../../../report/document.js';
 import { findingHeadline } from '../../../report/finding-text.js';
@@ -13,7 +14,7 @@ import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
 import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
 import { named } from '../suite-plan.js';
-import type { FindingTest, Retry } from '../test-outcome.js';
+import type { FindingTest, Retry, TestOutcome } from '../test-outcome.js';
 import type { FileTests, RunJob } from './protocol.js';
 import { type ListedSpec, listSpecs, selectTests } from './selected-tests.js';
 
@@ -31,13 +32,20 @@ const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tes
 function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: readonly ListedSpec[], { options }: RunJob): Selected {
   const wanted = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => named('check', id, checks));
   const isWhole = countTests(selected) === countTests(all);
-  const [included, skipped] = partition(checks, (check) => check.id === SPECS_CHECK || (isWhole && wanted.includes(check)));
-  if (isWhole) return { checks: included, skipped: idsOf(skipped) };
   const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
-  return { checks: onlyCases(included, cases), skipped: idsOf(skipped), specs: selected.map(({ spec }) => spec.name) };
+  const included = checks.flatMap((check) =>
+    isWhole && (check.id === SPECS_CHECK || wanted.includes(check)) ? check : onlyCases([check], cases),
+  );
+  const names = selected.flatMap(({ spec }) => spec?.name ?? []);
+  return {
+    checks: included,
+    skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
+    // This option excludes all other checks, and so the short forms.
+    specs: !isWhole && names.length === selected.length ? names : undefined,
+  };
 }
 
-/** The checks beside the specs have no tests of their own, so a required one without a result would go unnoticed. */
+/** The other checks have no tests, or skip those without a result. So a required one without a result would go unnoticed. */
 const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTest[] =>
   inconclusive
     .filter(({ check }) => check !== SPECS_CHECK)
@@ -53,13 +61,20 @@ function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWa
   return (selected.find(({ tests }) => tests.some(({ id }) => explained.has(id))) ?? selected[0])?.file ?? '';
 }
 
+function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
+  if (outcomes === undefined) return NOT_IN_RUN;
+  // In a large cluster, the plan lets only some identities call a route on each node.
+  if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: 'the plan of the run leaves it out' };
+  return outcomes.outcomeOf(id);
+}
+
 function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOutcomes): FileTests['specs'] {
   return specs
     .filter((listed) => listed.file === file)
     .map(({ spec, name, tests }) => ({
       name,
-      location: { line: spec.at.line, column: spec.at.column },
-      tests: tests.map((listedTest) => ({ ...listedTest, outcome: outcomes?.outcomeOf(listedTest.id) ?? NOT_IN_RUN })),
+      location: spec && { line: spec.at.line, column: spec.at.column },
+      tests: tests.map((listedTest) => ({ ...listedTest, outcome: outcomeOf(listedTest.id, spec === undefined, outcomes) })),
     }));
 }
 
@@ -74,7 +89,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
   const subject = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
   const { cluster, checks } = subject;
-  const all = listSpecs(subject);
+  const all = listSpecs(subject, job.options.cluster);
   if (all.length === 0)
     throw new Error(`Failed to find a spec: ${options.cluster} names none. Please add the line "specs: [specs/]", and a spec file there.`);
   const selected = selectTests(all, job.files);
@@ -86,7 +101,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const baseline = await readBaseline(options.baseline, compared, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
-  const outcomes = new CaseOutcomes(result, { failOn, withAllure });
+  const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
   const findings = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
     fileFor(finding, selected, job),
   );
