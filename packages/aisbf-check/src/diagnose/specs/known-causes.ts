@@ -2,9 +2,9 @@ import { oncePer } from '../../model/once.js';
 import { isProviderCode } from '../controls.js';
 import { isSkippedForProvider } from '../declared-routes.js';
 import { takesPart } from '../factors.js';
-import { casesNamed, count, failed, isChat, passed, providersOf, text } from '../look.js';
+import { casesNamed, count, failed, isChat, passed, providersOf, text, texts } from '../look.js';
 import type { Claim, JudgedCase, RunView } from '../rule.js';
-import { casesBySpec, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
+import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
 
 /** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */
 const CHECKS_WITHOUT_EFFECT: readonly string[] = ['clock-skew', 'tls'];
@@ -62,12 +62,19 @@ function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boole
   );
 }
 
+/** Whether a step that ran on several nodes failed only on the suspects. */
+function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
+  const suspects = levels(claim, 'node');
+  const failsOnlyThere = failingNodes(testCase).every((node) => suspects.includes(node));
+  return failsOnlyThere && texts(testCase, 'passedOn').some((node) => !suspects.includes(node));
+}
+
 /** Returns the tests of a spec that a cause explains: they meet its suspects, and the spec does not fail in the same way without them. */
 function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
   const inside = new Set(tests.filter((testCase) => meetsSuspects(view, testCase, cause.claim)));
   const outside = tests.filter((testCase) => !inside.has(testCase));
   const changesResponses = cause.failures.some(({ cell }) => !CHECKS_WITHOUT_EFFECT.includes(cell.check));
-  const passesOutside = changesResponses && outside.some(passed);
+  const passesOutside = changesResponses && (outside.some(passed) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
   const explained = [...inside].filter(
     (testCase) =>
       failed(testCase) && !outside.some((other) => sameFailure(testCase, other)) && (passesOutside || showsSameError(testCase, cause)),
