@@ -265,7 +265,7 @@ export function clusterSchema(sources: ValueSources) {
       .array(
         z.strictObject({
           finding: id.describe('The id of the finding.'),
-          culprits: z.array(text).describe('Its suspects. All of them must match.'),
+          culprits: z.array(id).describe('Its suspects. All of them must match.'),
           ...reprieve,
         }),
       )

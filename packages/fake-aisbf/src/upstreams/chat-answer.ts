@@ -41,7 +41,7 @@ export function chatAnswer(state: ProviderState, number: number, request: Comple
   // The checker tells responses apart by such words, so a broad rule must not replace them.
   const word = toldToSay(request.text);
   if (word !== undefined) return { text: word };
-  const scripted = matchingRules(state.script, { ...request, provider: state.name })
+  const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })
     .map((rule) => scriptedAnswer(rule, request))
     .find((answer) => answer !== undefined);
   const greeting = `hello from ${state.name} n=${number} model=${request.model}`;

@@ -23,7 +23,7 @@ const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32A
 export function embeddingList(state: ProviderState, body: unknown): object {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
   const data = input.map((text, index) => {
-    const rule = matchingRules(state.script, { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
+    const rule = matchingRules(state.script ?? [], { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
     const wanted = rule?.embedding ?? { size: dimensions };
     const vector = Array.isArray(wanted) ? wanted : vectorOf(text, wanted.size);
     // OpenAI's SDKs ask for base64 unless they are told otherwise.

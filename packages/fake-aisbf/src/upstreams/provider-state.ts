@@ -12,7 +12,7 @@ export class ProviderState {
   select: string | null = null;
   /** Left out: plain. */
   dialect?: Dialect;
-  script: readonly ScriptRule[] = [];
+  script?: readonly ScriptRule[];
   #behaviour: Behaviour = { kind: 'answer' };
   #changed = new AbortController();
   #count = 0;
