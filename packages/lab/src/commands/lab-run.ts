@@ -136,8 +136,8 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   try {
     const files = await writeLabFiles(lab, userLab?.file);
     if (userLab === undefined && command.length > 0) {
-say(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
-}
+      say(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
+    }
     return await inside(files, lab, options, command, own);
   } catch (error) {
     if (!(error instanceof CommandNotRun)) throw error;
