@@ -169,3 +169,18 @@ test('passes makes no more attempts than it needs, and marks a test that failed 
     ['fail', undefined],
   ]);
 });
+
+test('servedBy fails for the fallback of an autoselect, which no chat has used', async () => {
+  const rotation = (provider: string) => ({ model_name: 'r', models: [{ name: 'm', provider_id: provider, weight: 1 }] });
+  const listings: Record<string, object> = {
+    '/health': { status: 'ok' },
+    '/api/rotations': { private: rotation('alpha'), spare: rotation('gamma') },
+    '/api/autoselect': { auto: { model_name: 'auto', fallback: 'spare', available_models: [{ model_id: 'private' }] } },
+  };
+  const { results } = await runSpecs(
+    '- { name: private, as: ops, on: [n1], chat: { model: "autoselect:auto", prompt: hi }, expect: { servedBy: [alpha] } }',
+    ({ method, url }) => (method === 'GET' ? { json: listings[url] } : completion({ content: 'hi' })),
+    { allow: ['spends'] },
+  );
+  expect(results).toMatchObject([{ status: 'fail', reason: expect.stringContaining('may also reach gamma') }]);
+});

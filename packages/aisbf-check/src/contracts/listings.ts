@@ -44,6 +44,9 @@ export function autoselectsOf(json: unknown): ReadonlyMap<string, { readonly rot
   );
 }
 
+/** Returns the route that an autoselect uses when its selection fails. */
+export const fallbackOf = (json: unknown, id: string): string | undefined => read(autoselectsSchema, json)?.[id]?.fallback ?? undefined;
+
 /** Address and type of each global provider, from `GET /api/v1/providers` (docs/internals/aisbf 1.3). */
 export function providersOf(json: unknown): ReadonlyMap<string, { readonly endpoint: string; readonly type: string }> {
   const listing = read(providersSchema, json)?.providers ?? {};

@@ -1,5 +1,6 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
+import { fallbackOf } from '../../contracts/listings.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { end, type Judging } from '../core/judging.js';
@@ -15,8 +16,8 @@ export interface Members {
   readonly providers: readonly string[];
   /** The providers that may write the response, without those that only select. Left out: all providers. */
   readonly responders?: readonly string[];
-  /** The provider of an autoselect's selection model, if the node lists it. */
-  readonly selector?: string;
+  /** Every provider that an autoselect's listing names, also as its fallback or its selection model. Left out: all providers. */
+  readonly listed?: readonly string[];
 }
 
 const reached = (members: readonly Member[]): Members => ({ members, providers: [...new Set(members.map(({ provider }) => provider))] });
@@ -38,11 +39,14 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   if (chosen === undefined) return reached([]);
   const selectors = chosen.selector !== undefined ? [chosen.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
   const choices = chosen.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
-  return {
-    ...reached([...choices, ...selectors]),
-    responders: reached(choices).providers,
-    ...(chosen.selector && { selector: chosen.selector.provider }),
+  const providersOf = (route: string): readonly string[] => {
+    const model = ctx.contract.parseModel(route);
+    if (!rotations.has(route) && model?.kind === 'provider') return [model.id];
+    return reached(rotations.get(route) ?? rotations.get(model?.id ?? '') ?? []).providers;
   };
+  const routes = [...chosen.rotations, fallbackOf(autoselects.value, id) ?? ''];
+  const listed = [...routes.flatMap(providersOf), ...(chosen.selector === undefined ? [] : [chosen.selector.provider])];
+  return { ...reached([...choices, ...selectors]), responders: reached(choices).providers, listed };
 }
 
 /**

@@ -46,6 +46,6 @@ export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean
   if (known.length === 0) return { reachable: undefined, listed: undefined };
   const reachable = uniq(known.flatMap(([, providers]) => providers));
   if (harmKind(model) === 'direct') return { reachable, listed: [model.id] };
-  const listed = uniq(known.flatMap(([{ providers, responders = providers, selector = [] }]) => [responders, selector].flat()));
+  const listed = uniq(known.flatMap(([members]) => members.listed ?? members.providers));
   return { reachable, listed: listed.length === 0 ? undefined : listed };
 }
