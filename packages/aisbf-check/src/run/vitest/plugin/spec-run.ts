@@ -64,7 +64,7 @@ function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWa
 function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
   if (outcomes === undefined) return NOT_IN_RUN;
   // In a large cluster, the plan lets only some identities call a route on each node.
-  if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: 'the plan of the run leaves it out' };
+  if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: 'the plan of the run excludes it' };
   return outcomes.outcomeOf(id);
 }
 
