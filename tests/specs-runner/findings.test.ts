@@ -5,7 +5,7 @@ const read = (name: string, more = '') => `- { name: ${name}, request: GET /${na
 
 test('specs that fail on one node give one finding that names it', async () => {
   const { findings } = await runSpecs(read('a') + read('b'), ({ node }) => ({ json: { ok: node !== 'n2' } }));
-  expect(findings).toEqual([{ id: 'spec-fails-on-component', severity: 'error', title: '2 specs fail only on n2', suspects: ['n2'] }]);
+  expect(findings).toEqual([{ id: 'spec-fails-on-component', severity: 'error', title: '2 specs fail on n2', suspects: ['n2'] }]);
 });
 
 test.each([
@@ -26,7 +26,7 @@ test('a spec that fails for one of its identities names that identity', async ()
   const { findings } = await runSpecs(read('a', ', as: [ops, alice]'), ({ headers }) => ({
     json: { ok: headers.authorization?.includes('ops') },
   }));
-  expect(findings).toMatchObject([{ title: 'Spec "a" fails only as alice', suspects: ['alice'] }]);
+  expect(findings).toMatchObject([{ title: 'Spec "a" fails as alice', suspects: ['alice'] }]);
 });
 
 test('an answer that follows the provider names it, with the node as a rival', async () => {
