@@ -30,7 +30,7 @@ import { narrowedTo, selectionFor } from './selection-for.js';
 import { diagnoseShard } from './shard-finding.js';
 import { withPattern } from './shown-patterns.js';
 import { claimsForSkippedRoutes } from './skipped-routes.js';
-import { withExplainedSpecs } from './specs/known-causes.js';
+import { attachSpecsToClaims } from './specs/known-causes.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 import { withTimeouts } from './timeout-facts.js';
@@ -116,7 +116,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const all = once(() => {
     const located = claimsOf(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
     const ofChecks = [...byRules, ...located].map((claim) => withSeverityOfRoutes(builtIn, claim));
-    const claims = withExplainedSpecs(view, ofChecks);
+    const claims = attachSpecsToClaims(view, ofChecks);
     return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
   });
   return { byRules, all };

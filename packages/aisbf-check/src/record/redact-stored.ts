@@ -1,4 +1,5 @@
 import { isEqual, mapValues } from 'es-toolkit';
+import { isJsonList } from '../model/json-value.js';
 import { digest } from '../model/key.js';
 import type { BracketRequest, ProbeRequest, ReadRequest, RedisRequest } from '../model/probe-request.js';
 import { bracketKey } from '../model/series-key.js';
@@ -39,11 +40,9 @@ function redactRequest(request: ProbeRequest, redactor: Redactor): ProbeRequest 
   return request.kind === 'bracket' ? redactBracket(request, redactor) : request;
 }
 
-const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
-
 function redactJson(value: Json, redactor: Redactor): Json {
   if (typeof value === 'string') return redactor.text(value);
-  if (isList(value)) return value.map((item) => redactJson(item, redactor));
+  if (isJsonList(value)) return value.map((item) => redactJson(item, redactor));
   return typeof value === 'object' && value !== null ? mapValues(value, (item) => redactJson(item, redactor)) : value;
 }
 

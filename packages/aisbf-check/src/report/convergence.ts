@@ -1,5 +1,6 @@
 import { casesOf } from '../diagnose/look.js';
 import type { RunView } from '../diagnose/rule.js';
+import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 
 /** When each node showed each change of one check. */
@@ -13,11 +14,6 @@ export interface Convergence {
   readonly changes: readonly { readonly change: string; readonly nodes: Readonly<Record<string, number | null>> }[];
 }
 
-const isMap = (value: Json | undefined): value is { readonly [key: string]: Json } =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
-
 interface Shown {
   readonly node: string;
   readonly change: string;
@@ -25,7 +21,7 @@ interface Shown {
 }
 
 const shownIn = (node: string, entry: Json): readonly Shown[] => {
-  if (!isMap(entry) || typeof entry['change'] !== 'string') return [];
+  if (!isJsonObject(entry) || typeof entry['change'] !== 'string') return [];
   const ms = entry['shownMs'];
   return [{ node, change: entry['change'], ms: typeof ms === 'number' ? ms : null }];
 };
@@ -36,9 +32,9 @@ export function convergenceOf(view: RunView): readonly Convergence[] {
     return view.vantages.flatMap((one) => convergenceOf(one).map((seen) => ({ ...seen, vantage: one.vantage })));
   const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
   return checks.flatMap((check): readonly Convergence[] => {
-    const own = casesOf(view, check).filter(({ verdict }) => isList(verdict.data['changes']));
+    const own = casesOf(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
     const shown = own.flatMap(({ cell: { node }, verdict: { data } }) =>
-      node === undefined || !isList(data['changes']) ? [] : data['changes'].flatMap((entry) => shownIn(node, entry)),
+      node === undefined || !isJsonList(data['changes']) ? [] : data['changes'].flatMap((entry) => shownIn(node, entry)),
     );
     if (shown.length === 0) return [];
     const withinMs = own.map(({ verdict }) => verdict.data['withinMs']).find((value) => typeof value === 'number') ?? 0;

@@ -1,4 +1,4 @@
-import { mapValues } from 'es-toolkit';
+import { escapeRegExp, mapValues } from 'es-toolkit';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Matcher } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
@@ -85,14 +85,12 @@ export function bindStatement(
   return { sql, params };
 }
 
-const regExpLiteral = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-
 export function fillMatcher(matcher: Matcher, variables: Variables): Matcher {
   const { equals, matches, contains, oneOf, length, not } = matcher;
   return {
     ...matcher,
     ...(equals !== undefined && { equals: fillJson(equals, variables) }),
-    ...(matches !== undefined && { matches: fillText(matches, variables, regExpLiteral) }),
+    ...(matches !== undefined && { matches: fillText(matches, variables, escapeRegExp) }),
     ...(contains !== undefined && { contains: fillJson(contains, variables) }),
     ...(oneOf && { oneOf: oneOf.map((value) => fillJson(value, variables)) }),
     ...(length && { length: fillMatcher(length, variables) }),

@@ -3,6 +3,7 @@ import { isProviderCode } from '../controls.js';
 import { isSkippedForProvider } from '../declared-routes.js';
 import { takesPart } from '../factors.js';
 import { casesNamed, count, failed, isChat, passed, providersOf, text, texts } from '../look.js';
+import { cameLate } from '../observer/time-verdicts.js';
 import type { Claim, JudgedCase, RunView } from '../rule.js';
 import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
 
@@ -49,8 +50,7 @@ const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
 /** Whether the failures of a cause have the error of this test. A cause that shows only in chats explains only chats over the same providers. */
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
-  if (testCase.verdict.code === 'too-slow')
-    return failures.some(({ verdict }) => ['too-slow', 'slow', 'delayed', 'pauses'].includes(verdict.code));
+  if (cameLate(testCase)) return failures.some(cameLate);
   if (levels(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || testCase.verdict.code === 'in-cooldown';
   const providers = providersOf(testCase);
   const isComparable = (failure: JudgedCase): boolean =>
@@ -103,7 +103,7 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
 }
 
 /** Adds to each claim of the built-in rules the tests of specs that it explains. A warning explains no failure, because it fails no run. */
-export function withExplainedSpecs(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
   const failing = [...casesBySpec(view).values()].filter((tests) => tests.some(failed));
   const taken = new Set<JudgedCase>();

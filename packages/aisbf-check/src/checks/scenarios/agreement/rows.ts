@@ -1,13 +1,12 @@
 import stringify from 'fast-json-stable-stringify';
+import { isJsonList } from '../../../model/json-value.js';
 import type { Row } from '../../../model/observation.js';
 import type { Json } from '../../../model/test-result.js';
-
-const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
 
 /** SQL types are not JSON's: a count may come as text, a flag as 1. Scalars are compared as text. */
 function loose(value: Json): Json {
   if (value === null) return null;
-  if (isList(value)) return value.map(loose);
+  if (isJsonList(value)) return value.map(loose);
   if (typeof value === 'object') return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, loose(inner)]));
   return value === true ? '1' : value === false ? '0' : String(value);
 }
@@ -21,7 +20,7 @@ const sorted = (values: readonly Json[]): Json => values.map(loose).toSorted((a,
 export function rowsLike(value: Json, rows: readonly Row[]): { readonly value: Json; readonly rows: Json } {
   const single = rows.every((row) => Object.keys(row).length === 1);
   const column = rows.map((row) => Object.values(row)[0] ?? null);
-  if (!isList(value)) {
+  if (!isJsonList(value)) {
     const [only] = rows;
     const isScalar = value === null || typeof value !== 'object';
     const taken: Json = rows.length !== 1 || only === undefined ? sorted(rows) : loose(isScalar && single ? (column[0] ?? null) : only);

@@ -1,10 +1,9 @@
 import stringify from 'fast-json-stable-stringify';
+import { isJsonList } from '../../../model/json-value.js';
 import type { Json } from '../../../model/test-result.js';
 
 const MAX_LINES = 8;
 const MAX_CHARS = 120;
-
-const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
 
 const shown = (value: Json): string => {
   const text = stringify(value);
@@ -25,8 +24,8 @@ function lists(path: string, from: readonly Json[], to: readonly Json[]): readon
 
 function walk(path: string, from: Json, to: Json): readonly string[] {
   if (stringify(from) === stringify(to)) return [];
-  if (isList(from) && isList(to)) return lists(path, from, to);
-  if (from === null || to === null || typeof from !== 'object' || typeof to !== 'object' || isList(from) || isList(to))
+  if (isJsonList(from) && isJsonList(to)) return lists(path, from, to);
+  if (from === null || to === null || typeof from !== 'object' || typeof to !== 'object' || isJsonList(from) || isJsonList(to))
     return [`~ ${path === '' ? '' : `${path}: `}${shown(from)} -> ${shown(to)}`];
   const keys = [...new Set([...Object.keys(from), ...Object.keys(to)])].toSorted();
   return keys.flatMap((key) => {
@@ -45,12 +44,12 @@ export function structuralDiff(from: Json, to: Json): readonly string[] {
 
 /** Whether `whole` has every key and every list item of `part`, at any depth. */
 export function containsAll(whole: Json | undefined, part: Json): boolean {
-  if (isList(part)) {
-    if (whole === undefined || !isList(whole)) return false;
+  if (isJsonList(part)) {
+    if (whole === undefined || !isJsonList(whole)) return false;
     const items = new Set(whole.map((value) => stringify(value)));
     return part.every((value) => items.has(stringify(value)));
   }
   if (part === null || typeof part !== 'object') return whole === part;
-  if (whole === null || typeof whole !== 'object' || isList(whole)) return false;
+  if (whole === null || typeof whole !== 'object' || isJsonList(whole)) return false;
   return Object.entries(part).every(([key, value]) => containsAll(whole[key], value));
 }
