@@ -46,7 +46,7 @@ export async function loadSpecsNamedIn(path: string, cluster: Cluster): Promise<
 }
 
 export interface ClusterWithoutSecrets {
-  /** Its secrets, and the addresses that come from variables, are placeholders. Nothing may be sent to it. */
+  /** Nothing may be sent to this cluster, because its secrets and the addresses from variables are placeholders. */
   readonly cluster: Cluster;
   /** The file as YAML gives it. */
   readonly written: unknown;

@@ -11,7 +11,7 @@ export interface ToolCall {
   readonly arguments: string;
 }
 
-/** What specs can expect of a completion, beside its text. */
+/** Specs can test these parts of a completion, beside its text. */
 export interface CompletionDetails {
   readonly toolCalls: readonly ToolCall[];
   readonly finishReason: string | undefined;

@@ -1,7 +1,7 @@
 import type { Capture } from './spec.js';
 import type { TestData } from './test-data.js';
 
-/** What the runner must know about a request that a spec sends. Requests of built-in checks have none of this. */
+/** These options tell the runner how to send a request of a spec. Requests of built-in checks have none. */
 export interface StepOptions {
   /** True if an earlier step or poll came before. It is sent at once, because `within` is timed from that step. */
   readonly isFollowUp?: true;
@@ -14,7 +14,7 @@ export interface StepOptions {
   readonly timeoutMs?: number;
   /** The runner reads these values from the response and hides them before it records anything. */
   readonly secretCaptures?: readonly Pick<Capture, 'name' | 'from'>[];
-  /** What the cleanup steps must remove once this request was sent. */
+  /** The cleanup steps must remove this data once the request was sent. */
   readonly writes?: readonly TestData[];
   /** Set on a cleanup step. It is sent even after an interruption, and whatever the budget says. */
   readonly cleanup?: {

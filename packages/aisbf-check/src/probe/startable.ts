@@ -19,7 +19,7 @@ const isChatNow = (request: ProbeRequest): boolean => phaseOf(request) >= FIRST_
 export const chatsFirst = (open: readonly ProbeRequest[], awaited: readonly ProbeRequest[]): readonly ProbeRequest[] =>
   open.some(isChatNow) || awaited.some(isChatNow) ? open.filter((request) => !isPaced(request)) : open;
 
-/** Of the requests that may begin, keeps those that can be under way together: a test that changes the cluster runs alone. */
+/** Returns the requests that can be sent together. A test that changes the cluster must run alone. */
 export function withOneExclusiveTest(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
   const others = requests.filter(({ step }) => step?.exclusiveTest === undefined);
   if (others.length > 0) return others;

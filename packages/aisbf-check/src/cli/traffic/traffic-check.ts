@@ -47,7 +47,7 @@ export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
     },
   });
 
-/** What `doctor` says of the traffic. It is never a problem, because no check needs that table. */
+/** Returns the hints of `doctor` about real traffic. None of them is an error, because no check needs `token_usage`. */
 export function trafficComplaints(result: TestResult | undefined, { mysql }: Cluster): readonly Complaint[] {
   if (result === undefined) return [];
   if (result.data['class'] === 'store-denied') {

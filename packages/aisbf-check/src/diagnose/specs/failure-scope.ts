@@ -6,7 +6,7 @@ import { balancerSuspect, nodeSuspect } from '../make-claim.js';
 import type { JudgedCase } from '../rule.js';
 import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
-/** What the failures of a spec have in common, and its passed tests lack. */
+/** A scope names the components that the failed tests of a spec share and its passed tests lack. */
 export interface FailureScope {
   readonly kind: 'node' | 'differently' | 'may-vary' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
   readonly suspects: readonly Suspect[];

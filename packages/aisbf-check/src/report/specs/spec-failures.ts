@@ -15,7 +15,7 @@ export interface SpecFailure {
   readonly cases: readonly JudgedCase[];
 }
 
-/** What every format shows of a failure, as plain text. */
+/** Every report format shows these texts for a failed spec. */
 export interface FailureDetails {
   readonly file: string;
   readonly at: SourceLocation;

@@ -12,7 +12,7 @@ export interface SpecTestSummary {
   readonly identity?: string;
   readonly vantage?: string;
   readonly status: ResultStatus;
-  /** It is null if the test was skipped. */
+  /** The latency is null if the test was skipped. */
   readonly latencyMs: number | null;
   readonly reason: string;
   readonly flaky?: true;

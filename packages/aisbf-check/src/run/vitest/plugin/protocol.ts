@@ -26,7 +26,7 @@ export interface SelectedFile {
   readonly lines?: readonly number[] | undefined;
 }
 
-/** What the runner process does in one run of Vitest. */
+/** The runner process gets one such job for each run of Vitest. */
 export interface RunJob {
   /** The path of the cluster file is absolute. */
   readonly options: AisbfCheckOptions<string> & { readonly cluster: string };
