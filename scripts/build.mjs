@@ -8,7 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { keepReachable, markOptional } from './build/declarations.mjs';
 
-/** The files that others load by name, with their sources: the command line, the library's entries, and the gate's suite. */
+/** The files that others load by name, with their sources: the command line, the library's entries, and the plugin's processes. */
 const ENTRIES = {
   'cli/main': 'cli/main',
   index: 'cli/public/index',
@@ -16,7 +16,6 @@ const ENTRIES = {
   commands: 'cli/public/commands',
   runs: 'cli/public/runs',
   'vitest/index': 'run/vitest/index',
-  'vitest/gate-entry': 'run/vitest/gate-entry',
   'vitest/runner-entry': 'run/vitest/plugin/runner-entry',
   'vitest/spec-file-entry': 'run/vitest/plugin/spec-file-entry',
 };

@@ -48,7 +48,7 @@ afterAll(async () => {
   await rm(project, { recursive: true, force: true });
 });
 
-test('gate shows its test cases in Vitest 3', async () => {
+test('gate works in a project with Vitest 3', async () => {
   const { stderr, exitCode } = await inProject(['aisbf-check', 'gate']);
   expect(stderr).toMatch(/^\d+ tests, JUnit report in reports\/junit\.xml$/m);
   expect(exitCode).toBe(0);

@@ -56,7 +56,7 @@ afterAll(async () => {
 test('holds what it needs and nothing of its making', () => {
   for (const needed of [
     'dist/cli/main.js',
-    'dist/vitest/gate-entry.js',
+    'dist/vitest/runner-entry.js',
     'schema/cluster.schema.json',
     'schema/specs.schema.json',
     'schema/document.schema.json',
@@ -106,12 +106,10 @@ test('writes every report with nothing installed beside it', async () => {
   expect((await readdir(join(project, 'written'))).sort()).toEqual([...reportFormats].sort());
 });
 
-test('gates without Vitest: the same exit code, reports and test cases, and one line that says so', async () => {
+test('gates without Vitest, and writes JUnit and Allure results', async () => {
   const gate = ['npx', '--no-install', 'aisbf-check', 'gate', '--json', '--allure', 'allure', '--junit'] as const;
   const { stdout, stderr, exitCode } = await inProject(...gate, 'without-vitest.xml');
-  expect(stderr).toMatch(
-    /^(\d+) tests, JUnit report in without-vitest\.xml, Allure results in allure, written without Vitest: Vitest is not installed$/m,
-  );
+  expect(stderr).toMatch(/^(\d+) tests, JUnit report in without-vitest\.xml, Allure results in allure$/m);
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
   expect(exitCode).toBe(0);
   expect(testCasesIn(await readFile(join(project, 'without-vitest.xml'), 'utf8'))).toContain('node-health node-health/n1/-/-/-/-');

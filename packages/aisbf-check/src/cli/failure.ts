@@ -21,7 +21,7 @@ function exitCodeOf(error: unknown): number {
   return EXIT.crash;
 }
 
-/** Name of a package that is not there: what `gate` and `--allure` need is installed by who uses them. */
+/** Name of a package that is not there: what `--allure` needs is installed by who uses them. */
 function missingPackage(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;
   return /^Cannot find package '([^']+)'/.exec(error.message)?.[1];

@@ -2,11 +2,9 @@ import { Command } from 'commander';
 import type { Io } from './io.js';
 import { firstOption, type RunCommandOptions, withClusterArgument, withRunOptions, withShardOption } from './run-options.js';
 
-/** `gate`: the same run as a Vitest suite, one test per cell, for a pipeline. */
+/** `gate`: the run of `diagnose`, with the reports that a pipeline reads. */
 export function gateCommand(io: Io): Command {
-  const command = new Command('gate').description(
-    'gate a deployment: one Vitest test for each test case, JUnit, exit code of the diagnosis',
-  );
+  const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(firstOption('--bail').implies({ first: true }))
     .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')

@@ -18,17 +18,11 @@ import { shortPath } from './short-path.js';
 import { defaultTimeoutMs } from './time-out.js';
 import { checkOutputs, print, sendReports, writeFiles, writtenWords } from './write-outputs.js';
 
-interface RunCommand {
-  /** What it writes where nobody says otherwise. */
-  readonly reports: readonly ReportFormat[];
-  /** Whether it shows each test case as a Vitest test. */
-  readonly suite: boolean;
-}
-
-const COMMANDS = {
-  diagnose: { reports: ['text'], suite: false },
-  gate: { reports: ['text', 'junit'], suite: true },
-} as const satisfies Readonly<Record<string, RunCommand>>;
+/** The reports that each command writes unless options name others. */
+const DEFAULT_REPORTS = {
+  diagnose: ['text'],
+  gate: ['text', 'junit'],
+} as const satisfies Readonly<Record<string, readonly ReportFormat[]>>;
 
 /** What a run may take where nobody says, in milliseconds. */
 export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {
@@ -81,18 +75,20 @@ async function probe({ cluster, checks }: Subject, selected: Selected, options: 
 /** What another package does with the result before the reports are written. @returns sections for the HTML report, as HTML */
 export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 
-/** Shows each test case as a Vitest test where there is Vitest, and says in one line what was written. */
-async function showSuite(result: RunChecksResult, outputs: Outputs, io: Io): Promise<void> {
-  const { runGateSuite } = await import('./gate-suite.js');
-  const { tests, without } = await runGateSuite(result);
-  const written = [plural(tests, 'test'), writtenWords(outputs, io.cwd)].filter((words) => words !== '').join(', ');
-  io.stderr.write(`${written}${without === undefined ? '' : `, written without Vitest: ${without}`}\n`);
+/** `140 tests, JUnit report in reports/junit.xml`. */
+function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
+  const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
+  return [plural(tests, 'test'), writtenWords(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 
 /** Runs `diagnose` or `gate` to its end: the cluster is probed and the responses are judged once, then every report is written. */
-export async function runCommand(name: keyof typeof COMMANDS, options: RunCommandOptions, io: Io, afterRun?: AfterRun): Promise<void> {
-  const { reports, suite } = COMMANDS[name];
-  const outputs = await outputsOf(options, [...reports, ...annotationsIn(io.env)], io.cwd);
+export async function runCommand(
+  name: keyof typeof DEFAULT_REPORTS,
+  options: RunCommandOptions,
+  io: Io,
+  afterRun?: AfterRun,
+): Promise<void> {
+  const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationsIn(io.env)], io.cwd);
   const { cluster, checks } = await subjectOf({
     cluster: options.cluster,
     allow: options.allow,
@@ -116,7 +112,7 @@ export async function runCommand(name: keyof typeof COMMANDS, options: RunComman
     const { writeAllureResults } = await import('./allure-results.js');
     await writeAllureResults(outputs.allure, result, selected.checks);
   }
-  if (suite) await showSuite(result, outputs, io);
+  if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
   else if (outputs.allure !== undefined) io.stderr.write(`${writtenWords(outputs, io.cwd)}\n`);
   await writeJobSummary(outputs, result, io);
   await print(outputs, result, all, io);

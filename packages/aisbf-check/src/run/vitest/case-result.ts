@@ -6,7 +6,7 @@ import { terminalText } from '../../report/terminal-text.js';
 import type { TestOutcome } from './test-outcome.js';
 
 /** The result of one test case, as a Vitest test shows it: plain data, for it travels between processes. */
-export interface CaseResult {
+interface CaseResult {
   readonly id: CaseId;
   readonly status: Exclude<ResultStatus, 'not-applicable'>;
   readonly code: TestResult['code'];
@@ -21,9 +21,6 @@ export function caseResult(judged: JudgedCase, view: RunView): CaseResult | unde
   if (status === 'not-applicable') return undefined;
   return { id: judged.id, status, code, reason, command: status === 'pass' ? undefined : repeatCommand(judged, view) };
 }
-
-/** The results of a judged run. */
-export const caseResults = (view: RunView): readonly CaseResult[] => view.cells.flatMap((judged) => caseResult(judged, view) ?? []);
 
 export const withRepeatCommand = (message: string, command: string | undefined): string =>
   terminalText(command === undefined ? message : `${message}\nRepeat it with:\n${command}`);

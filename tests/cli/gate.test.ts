@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace } from '../cli/command-line.js';
-import { startTinyNode, tinyClusterFile } from '../cli/tiny-node.js';
+import { aWorkspace } from './command-line.js';
+import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 const EXAMPLE = readFileSync(join(import.meta.dirname, '../../docs/examples/checks/no-server-banner.ts'), 'utf8');
 /** Notes which processes load the check: only one that probes or judges has any use for it. */
 const NOTED = `import { appendFileSync } from 'node:fs';\nappendFileSync('processes.txt', process.pid + '\\n');\n${EXAMPLE}`;
 
-test('one process probes and judges; Vitest shows one test for each result', async () => {
+test('gate probes and judges in one process, and counts one test for each result', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));

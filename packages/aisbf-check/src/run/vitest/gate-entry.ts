@@ -1,5 +1,0 @@
-import { inject } from 'vitest';
-import { defineCaseTests } from './case-tests.js';
-import './provided.js';
-
-defineCaseTests(inject('aisbfCaseResults'));
