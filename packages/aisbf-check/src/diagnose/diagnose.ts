@@ -107,7 +107,7 @@ function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly C
   const known = claims.map(({ finding, explains }) => ({ finding, cells: explains }));
   const explained = explainedBy(claims);
   const forSkippedRoutes = claimsForSkippedRoutes(view, () => new Set([...explained, ...missingResults(view, known)]));
-  return [...claims, ...forSkippedRoutes, ...claimsForFlakyTests(view, explained)];
+  return [...claims, ...forSkippedRoutes, ...claimsForFlakyTests(view, claims)];
 }
 
 function claimsIn(view: RunView, rules: readonly Rule[]): Claims {

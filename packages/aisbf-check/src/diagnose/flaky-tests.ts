@@ -1,9 +1,10 @@
 import { uniqBy } from 'es-toolkit';
-import type { CaseId } from '../model/case-id.js';
 import type { FactorName, Suspect } from '../model/finding.js';
+import { takesPart } from './factors.js';
 import { inFull } from './findings/suspect-names.js';
-import { casesOf, count, groupedBy, providersOf, unique } from './look.js';
+import { casesNamed, casesOf, count, groupedBy, providersOf, unique } from './look.js';
 import { everything, makeClaim } from './make-claim.js';
+import { cameLate } from './observer/time-verdicts.js';
 import type { Claim, JudgedCase, RunView } from './rule.js';
 
 /** Fewer flaky tests of one check are only a remark. */
@@ -33,6 +34,10 @@ function isLateFromLoad({ record }: RunView, testCase: JudgedCase): boolean {
   return limitMs > 0 && count(testCase, 'ms') * (1 - (record.ended?.observer?.waitingShare ?? 0)) <= limitMs;
 }
 
+/** A component that is reported as slow or stalling also delays some first tries, so these need no finding of their own. */
+const isLateFrom = (testCase: JudgedCase, delays: readonly Claim[]): boolean =>
+  count(testCase, 'max') > 0 && delays.some(({ finding }) => takesPart(testCase, finding.culprits));
+
 function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): Claim {
   const shared = sharedBy(flaky, casesOf(view, check));
   const names = shared.map(({ factor, level }) => (factor === 'entry' ? 'the balancer' : `${factor} ${level}`));
@@ -50,13 +55,16 @@ function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): C
 }
 
 /** Returns a warning for each check with many tests that passed only at the second try, and that no other finding explains. */
-export function claimsForFlakyTests(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
+export function claimsForFlakyTests(view: RunView, known: readonly Claim[]): readonly Claim[] {
   if (view.vantages !== undefined) {
-    const claims = view.vantages.flatMap((vantage) => claimsForFlakyTests(vantage, explained));
+    const claims = view.vantages.flatMap((vantage) => claimsForFlakyTests(vantage, known));
     return uniqBy(claims, ({ finding }) => JSON.stringify(finding.culprits));
   }
+  const explained = new Set(known.flatMap(({ explains }) => explains));
+  const delays = known.filter(({ explains }) => casesNamed(view, explains).some(cameLate));
   const flaky = view.cells.filter(
-    (testCase) => testCase.verdict.flaky === true && !explained.has(testCase.id) && !isLateFromLoad(view, testCase),
+    (testCase) =>
+      testCase.verdict.flaky === true && !explained.has(testCase.id) && !isLateFromLoad(view, testCase) && !isLateFrom(testCase, delays),
   );
   return [...groupedBy(flaky, ({ cell }) => cell.check)].flatMap(([check, cases]) =>
     cases.length < MIN_FLAKY_TESTS ? [] : claimFor(view, check, cases),

@@ -49,6 +49,11 @@ export const ofRoutes: readonly Scenario[] = [
     cluster: keeping('direct-alpha', 'direct-gamma'),
     edits: [taking(both(withModel(/"gamma\//), isFirstTry), 9000)],
   }),
+  edited('the first chats are late while the database stalls', 'database-slow: store mysql', {
+    record: 'mysql-stalls',
+    checks: ['latency', 'database-state'],
+    edits: [taking(isFirstTry, 9000)],
+  }),
   edited('an autoselect has no members', 'route-empty: route chat-default', {
     checks: ['node-health', 'same-inventory'],
     edits: [
