@@ -59,6 +59,13 @@ describe('a baseline', () => {
     ]);
   });
 
+  it('a known finding is new if it now makes another spec fail', () => {
+    const explaining = (...specs: string[]) => known().map((finding) => ({ ...finding, specs }));
+    const baseline = { name: 'night.ndjson', findings: explaining('login', 'search') };
+    expect(applyBaseline(explaining('login', 'checkout'), baseline, now)).toMatchObject([{ waived: null }]);
+    expect(applyBaseline(explaining('login'), baseline, now)).toMatchObject([{ waived: { baseline: 'night.ndjson' } }]);
+  });
+
   it('one that became more severe, or that concerns another node, is new', () => {
     const warnings = known().map((finding) => ({ ...finding, severity: 'warning' as const }));
     const ofOthers = known().map((finding) => ({ ...finding, culprits: [{ factor: 'node' as const, level: 'n2' }] }));
