@@ -1,18 +1,22 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
-import { defineFault, type Site } from './define-fault.js';
+import { againAndAgain, type Repeated } from './again-and-again.js';
+import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { type HeldSessions, heldSessions, refusalOf } from './mysql-sessions.js';
 
 interface Full {
   readonly sessions: HeldSessions;
   readonly before: number;
+  readonly refilling: Repeated;
 }
 
 const limitOf = async ({ mysql }: Lab): Promise<number> => Number((await mysql.root('SELECT @@GLOBAL.max_connections AS n'))[0]?.['n']);
 
 /** How often in a row the server must refuse: a node's connection that ends meanwhile leaves its place. */
 const REFUSALS = 5;
+
+const REFILL_INTERVAL_MS = 200;
 
 async function fill({ open }: HeldSessions): Promise<void> {
   for (let refused = 0; refused < REFUSALS; ) {
@@ -34,12 +38,15 @@ export const mysqlConnectionLimit = defineFault<Full>({
   at: 'none',
   // The least that MariaDB takes is 10.
   ranges: { connections: [10, 80] },
-  starting: async ({ lab }) => ({ sessions: heldSessions(lab), before: await limitOf(lab) }),
-  async started({ lab, drawn }: Site, full) {
+  async standing({ lab, drawn }) {
+    const [sessions, before] = [heldSessions(lab), await limitOf(lab)];
     await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(drawn('connections'))}`);
-    if (full !== undefined) await fill(full.sessions);
+    await fill(sessions);
+    // A node may close an idle connection later, and the free place would end the fault.
+    return { sessions, before, refilling: againAndAgain(REFILL_INTERVAL_MS, () => fill(sessions)) };
   },
   async undo({ lab }, full) {
+    await full?.refilling.stop();
     await full?.sessions.end();
     if (full !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${full.before}`);
   },
