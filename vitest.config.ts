@@ -1,4 +1,4 @@
-import { defineConfig, type TestUserConfig } from 'vitest/config';
+import { configDefaults, defineConfig, type TestUserConfig } from 'vitest/config';
 import { SlowFirst } from './tests/slow-first.js';
 
 // allure-vitest changes how tests are run (a runner and a set-up file of its own), so it is asked for.
@@ -27,12 +27,16 @@ const DEPLOY = 'tests/deploy/**/*.test.ts';
 /** Samples of what nightly runs take whole. */
 const BEDS = 'tests/fault-catalogue/**/*.test.ts';
 
+/** `npm test` names the heavy files that it did not draw. */
+const NOT_DRAWN = process.env['AISBF_CHECK_NOT_DRAWN']?.split(',').filter(Boolean) ?? [];
+
 export default defineConfig({
   resolve: { tsconfigPaths: true },
   test: {
     ...allure,
     // Every Node process reads these authorities at its start: 0.15 s of processor time, in a thousand processes. Only npm needs them.
     env: { GITHUB_STEP_SUMMARY: '', NODE_EXTRA_CA_CERTS: '', AISBF_CHECK_NPM_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
+    exclude: [...configDefaults.exclude, ...NOT_DRAWN],
     outputFile: { json: 'reports/tests.json' },
     globalSetup: ['scripts/generate.mjs'],
     pool: 'forks',

@@ -19,13 +19,13 @@ const allure = process.env.AISBF_CHECK_ALLURE === '1';
 const say = (line) => process.stdout.write(`${line}\n`);
 
 /** @returns Vitest's exit code, its results, and what failed in words; a run that wrote no results is a failure. */
-function runTests(projects, filters) {
+function runTests(projects, filters, notDrawn) {
   const [json, failures] = [report('tests.json'), report('tests.failures.json')];
   for (const file of [json, failures]) rmSync(file, { force: true });
   // With Allure vitest.config.ts names the reporters, for they have options.
   const reporters = allure ? [] : ['--reporter=default', '--reporter=json', `--reporter=${join(root, 'scripts', 'failures-reporter.mjs')}`];
   const words = ['run', ...reporters, `--outputFile.json=${json}`, ...projects.map((name) => `--project=${name}`), ...filters];
-  const env = { ...process.env, AISBF_CHECK_FAILURES: failures };
+  const env = { ...process.env, AISBF_CHECK_FAILURES: failures, AISBF_CHECK_NOT_DRAWN: notDrawn.join() };
   const { status } = spawnSync(process.execPath, [vitest, ...words], { cwd: root, stdio: 'inherit', env });
   const failed = existsSync(failures) ? JSON.parse(readFileSync(failures, 'utf8')) : [];
   if (existsSync(json))
@@ -42,16 +42,21 @@ await main(async () => {
   say(`${seed}: AISBF_CHECK_SEED repeats what is drawn, AISBF_CHECK_BEDS=all draws everything`);
   setup();
   const projects = await chooseProjects(values.with.flatMap((names) => names.split(',')));
+  const { loadSource } = await import('./load-source.mjs');
+  const { heavyFilesNotDrawn } = await loadSource('tests/support/heavy-files.ts');
+  const notDrawn = positionals.length > 0 ? [] : heavyFilesNotDrawn(Number(process.env.AISBF_CHECK_SEED));
   // Results of an earlier run would count as retries.
   if (allure) rmSync(report('allure-results/suites'), { recursive: true, force: true });
   const ran = runTests(
     projects.flatMap(({ name, run }) => (run ? [name] : [])),
     positionals,
+    notDrawn,
   );
   // Before what failed: a log is read from its end.
   for (const line of slowest([ran.took])) say(line);
   const missing = projects.filter(({ run }) => !run);
   for (const { name, why, fault } of missing) say(`${fault ? 'asked for and not run' : 'not run'}: ${name}: ${why}`);
+  if (notDrawn.length > 0) say(`not drawn: ${notDrawn.length} heavy files, which AISBF_CHECK_BEDS=all runs: ${notDrawn.join(', ')}`);
   for (const line of ran.failed) say(line);
   for (const name of ran.skipped) say(`skipped: ${name}`);
   say(seed);

@@ -18,7 +18,7 @@ const MINUTES = 60_000;
 const LABS = 2;
 
 /** An ordinary run takes so many of the faults; the nightly run takes each. */
-const SAMPLE = 4;
+const SAMPLE = 2;
 
 /** One place of each fault; the seed says which. */
 function targetsDrawn(): readonly (readonly [string, Fault, string])[] {
