@@ -7,6 +7,7 @@ import { dirname, isAbsolute, join, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { keepReachable, markOptional } from './build/declarations.mjs';
+import { writeForwardingModules } from './build/forwarding.mjs';
 
 /** The files that others load by name, with their sources: the command line, the library's entries, and the plugin's processes. */
 const ENTRIES = {
@@ -246,6 +247,7 @@ tsc('aisbf-check', '--emitDeclarationOnly');
 keepReachable(out, Object.values(ENTRIES));
 markOptional(join(out, 'compat', 'lab.d.ts'), 'aisbf-check-lab');
 writeLicenses('aisbf-check', await bundleCore());
+writeForwardingModules(out);
 tsc('lab');
 writeLicenses('lab', await bundleMade('lab', LAB_ENTRIES));
 tsc('nightly');

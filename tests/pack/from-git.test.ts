@@ -50,7 +50,7 @@ test('a git URL gives an empty folder the program', async () => {
 test('every entry point is there for import', async () => {
   const { exports } = manifest.parse(JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8')));
   const entries = Object.keys(exports).map((entry) => `aisbf-check${entry.slice(1)}`);
-  const modules = entries.filter((entry) => !entry.endsWith('.json') && entry !== 'aisbf-check/vitest');
+  const modules = entries.filter((entry) => !entry.endsWith('.json') && !/\/(vitest|msw)$/.test(entry));
   const script = `
     import { existsSync } from 'node:fs';
     const missing = ${JSON.stringify(entries)}.filter((entry) => !existsSync(new URL(import.meta.resolve(entry))));

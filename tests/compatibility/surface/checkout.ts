@@ -22,12 +22,15 @@ interface Manifest {
   readonly bin?: Readonly<Record<string, string>>;
 }
 
+/** These subpaths of aisbf-check only re-export another package, whose own entries are recorded. */
+const FORWARDED = /^\.\/(lab|fake)(\/|$)/;
+
 const manifestOf = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
 function packageIn(folder: string): Package {
   const { name, exports = {}, bin = {} } = manifestOf(folder);
   const entries = Object.entries(exports).flatMap(([path, target]) =>
-    typeof target === 'string'
+    typeof target === 'string' || FORWARDED.test(path)
       ? []
       : [{ name: path === '.' ? 'index' : path.slice(2), types: join(folder, target.types), code: join(folder, target.default) }],
   );
