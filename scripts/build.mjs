@@ -75,9 +75,10 @@ const core = folder('aisbf-check');
 const out = join(core, 'dist');
 const MODULES = `${sep}node_modules${sep}`;
 
+/** Compiles without a type check, which would take two thirds of the time. `npm run check` checks the types. */
 function tsc(name, ...options) {
   const program = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const { status } = spawnSync(process.execPath, [program, '-p', join(folder(name), 'tsconfig.build.json'), ...options], {
+  const { status } = spawnSync(process.execPath, [program, '-p', join(folder(name), 'tsconfig.build.json'), '--noCheck', ...options], {
     stdio: ['ignore', 2, 2],
   });
   if (status !== 0) throw new Error(`Failed to build ${name}: tsc ended with an error, see above. Please mend the sources.`);
