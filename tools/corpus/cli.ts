@@ -80,7 +80,7 @@ async function compare(corpus: string, packs: readonly Pack[], choice: Choice, a
   const judged = await judgeAll(chooseRecords(packs, choice));
   const expected = new Map(packs.flatMap((pack) => [...pack.expected]));
   const differences = [...judged].flatMap(
-    ([name, now]) => differenceOf(name, expected.get(name) ?? { ...now, says: [], wrong: [] }, now) ?? [],
+    ([name, now]) => differenceOf(name, expected.get(name) ?? { ...now, says: [], wrong: [], snapshot: [] }, now) ?? [],
   );
   const accepted = differences.filter(({ worse }) => accepting.worse || (accepting.better && worse.length === 0));
   accept(corpus, packs, judged, accepted);

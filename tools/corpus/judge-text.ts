@@ -3,6 +3,7 @@ import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { eventsIn } from './pack.js';
+import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
 import { brokenVerdictRules } from './verdict-rules.js';
 import type { Wanted } from './wanted.js';
@@ -30,11 +31,13 @@ function failuresIn({ cells }: RunView): string {
 export function judgeText(text: string, faults: readonly InForce[], wanted?: Wanted): Said {
   const events = eventsIn(text);
   const assessment = assessOnItsDay(recordOf(events), allChecks);
-  const { document, view } = assessment;
+  const { document, view, causes } = assessment;
   const { exitCode, findings } = document;
+  const casesExplainedBy = (finding: Finding) => [...causes].flatMap(([id, explaining]) => (explaining.includes(finding) ? id : []));
   return {
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
     wrong: [...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)), ...brokenVerdictRules(assessment)],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
+    snapshot: findings.flatMap((finding) => snapshotOf(finding, casesExplainedBy(finding))),
   };
 }

@@ -25,6 +25,8 @@ export interface Said {
   readonly wrong: readonly string[];
   /** Where one fault was in force: `CHECK CODE` of the failing test cases, with commas. Never compared: `reproduce` ranks faults by it. */
   readonly fails?: string | undefined;
+  /** The lines of its whole findings: every text, and the test cases that each explains. */
+  readonly snapshot: readonly string[];
 }
 
 /** What is stored beside a record. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { snapshotOf } from '../../../../tools/corpus/snapshot.js';
 import { diagnosed, named } from '../../testing/stored/diagnosed.js';
 import { http, instead } from '../../testing/stored/edits.js';
 import { healthy } from '../../testing/stored/records.js';
@@ -92,6 +93,16 @@ describe.each(scenarios)('$title', (scenario) => {
     const [other, translate] = ofEdits.includes(scenario) ? [underOtherNames(view), withOtherNames<string>] : [view];
     expect(shapeOf(findingsOf(reversed(other)))).toEqual(shapeOf(findings, translate));
   });
+});
+
+// The corpus has the snapshots of the recorded scenarios. `npm run snapshots` updates both.
+it('the edited scenarios give the findings of their snapshot', async () => {
+  const sections = ofEdits.map(({ title, run }) => {
+    const { findings, causes } = run();
+    const lines = findings.flatMap((finding) => snapshotOf(finding, causes.find((cause) => cause.finding === finding)?.cells ?? []));
+    return `#= ${title}\n${lines.join('\n')}\n`;
+  });
+  await expect(sections.join('\n')).toMatchFileSnapshot('../../testing/stored/scenarios/findings.txt');
 });
 
 it('the run that follows reads the same file and is allowed what this one was: without completions it would show nothing', () => {
