@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
-import type { RunView } from '../../packages/aisbf-check/src/diagnose/rule.js';
+import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
 import type { ResultStatus } from '../../packages/aisbf-check/src/model/test-result.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';

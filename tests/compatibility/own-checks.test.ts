@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checksFor } from '../../packages/aisbf-check/src/checks/own/load-own-checks.js';
-import type { RunView } from '../../packages/aisbf-check/src/diagnose/rule.js';
+import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { assess } from '../../packages/aisbf-check/src/run/assess.js';
 import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';

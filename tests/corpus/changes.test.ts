@@ -6,7 +6,7 @@ import { changesBetween } from '../../packages/aisbf-check/src/changes/changes-b
 import { type ClusterState, stateOf, updatedState } from '../../packages/aisbf-check/src/changes/state.js';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
-import { judgeRecord } from '../../packages/aisbf-check/src/diagnose/judge.js';
+import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { readPacks } from '../../tools/corpus/store.js';
 import { aWorkspace } from '../cli/command-line.js';

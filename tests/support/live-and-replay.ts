@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
-import { judgeRecord } from '../../packages/aisbf-check/src/diagnose/judge.js';
+import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
 import { caseId } from '../../packages/aisbf-check/src/model/case-id.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
 import { type RunChecksOptions, type RunChecksResult, runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';

@@ -5,7 +5,7 @@ import { memoize } from 'es-toolkit';
 import { changesBetween } from '../../packages/aisbf-check/src/changes/changes-between.js';
 import { stateOf } from '../../packages/aisbf-check/src/changes/state.js';
 import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
-import { judgeRecord } from '../../packages/aisbf-check/src/diagnose/judge.js';
+import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
 import { keptShape } from '../../packages/lab/src/score/kept-faults.js';
 import { GREEN, UNCHANGED } from './bed.js';
 import { recordIn } from './first-word.js';

@@ -3,7 +3,7 @@ import { Drive } from '../../packages/aisbf-check/src/checks/core/drive.js';
 import { judgeCase } from '../../packages/aisbf-check/src/checks/core/judge-case.js';
 import type { Judging, Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
 import { notSent } from '../../packages/aisbf-check/src/checks/core/not-sent.js';
-import type { RunView } from '../../packages/aisbf-check/src/diagnose/rule.js';
+import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
 import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-id.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';

@@ -1,7 +1,7 @@
 import { fail, pass } from '../../../packages/aisbf-check/src/checks/core/results.js';
-import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/attribution.js';
-import { groupedBy } from '../../../packages/aisbf-check/src/diagnose/look.js';
-import type { JudgedCase } from '../../../packages/aisbf-check/src/diagnose/rule.js';
+import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
+import { groupedBy } from '../../../packages/aisbf-check/src/judge/result-queries.js';
+import type { JudgedCase } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
 import type { Suspect } from '../../../packages/aisbf-check/src/model/finding.js';
 import type { Cause, Factor, Outcome } from './hidden-cause.js';

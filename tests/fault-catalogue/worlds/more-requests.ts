@@ -1,7 +1,7 @@
-import { comparison } from '../../../packages/aisbf-check/src/diagnose/attribution.js';
+import { comparison } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
+import { observationsOf } from '../../../packages/aisbf-check/src/diagnose/locate/cases/observations.js';
 import { informativeRequests } from '../../../packages/aisbf-check/src/diagnose/locate/next-requests.js';
-import { observationsOf } from '../../../packages/aisbf-check/src/diagnose/observations.js';
-import type { JudgedCase } from '../../../packages/aisbf-check/src/diagnose/rule.js';
+import type { JudgedCase } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import { sendableTo, sent } from './cluster.js';
 import { drawOne, type Random, shuffled } from './draw.js';
 import type { Outcome } from './hidden-cause.js';

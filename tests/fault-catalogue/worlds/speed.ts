@@ -1,4 +1,4 @@
-import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/attribution.js';
+import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
 import type { Size } from './cluster.js';
 import { testCasesOf } from './locate-world.js';
 import { worldOf } from './world.js';

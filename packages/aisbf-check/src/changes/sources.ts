@@ -3,7 +3,7 @@
 import type { EndpointId } from '../contracts/contract.js';
 import { httpExchanges } from '../contracts/exchange.js';
 import { responseView } from '../contracts/http-response.js';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 import type { Observation, Row } from '../model/observation.js';
 import { oncePer } from '../model/once.js';

@@ -1,6 +1,6 @@
 import { groupBy, isEqual, mapKeys, mapValues } from 'es-toolkit';
 import { addressesOf } from '../cluster-file/addresses.js';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { withoutDigests } from '../model/redacted.js';
 import type { Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';

@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 
 export type Values = Readonly<Record<string, string>>;

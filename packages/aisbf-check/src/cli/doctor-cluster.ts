@@ -1,6 +1,6 @@
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import type { TestResult } from '../model/test-result.js';
 import { runChecks } from '../run/run-checks.js';
 import type { Complaint } from './complaint.js';

@@ -1,4 +1,4 @@
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import type { Complaint } from './complaint.js';
 
 const nodesOf = (cases: readonly JudgedCase[]): string => [...new Set(cases.map(({ cell }) => cell.node ?? ''))].join(', ');

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { inFull } from '../diagnose/findings/suspect-names.js';
+import { inFull } from '../diagnose/describe/suspect-names.js';
 import { EXIT } from './exit-codes.js';
 
 /** These names are not ours on the public registry, so no message may advise installing them by name. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { addressesOf, isSameCluster } from '../cluster-file/addresses.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import type { RunRecord } from '../record/events.js';
 import { terminalText } from '../report/terminal-text.js';

@@ -2,7 +2,8 @@
 
 import type { CheckContext, Check as TodaysCheck } from '../checks/core/check.js';
 import type { Judging } from '../checks/core/judging.js';
-import type { RunView, Claim as TodaysClaim, Rule as TodaysRule } from '../diagnose/rule.js';
+import type { Claim as TodaysClaim, Rule as TodaysRule } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';

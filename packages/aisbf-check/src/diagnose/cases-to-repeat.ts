@@ -1,15 +1,15 @@
 import type { Check } from '../checks/core/check.js';
+import { failed, providersOf } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
-import { comparison } from './attribution.js';
-import { isProviderCode } from './controls.js';
 import { claimsByRules } from './diagnose.js';
+import { isProviderCode } from './facts/controls.js';
+import { neededStores } from './facts/needed-stores.js';
+import { comparison } from './locate/cases/attribution.js';
+import { observationsOf } from './locate/cases/observations.js';
+import { attributionsOf, remainderOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
-import { failed, providersOf } from './look.js';
-import { neededStores } from './needed-stores.js';
-import { observationsOf } from './observations.js';
-import { attributionsOf, remainderOf } from './remainder.js';
-import type { JudgedCase, RunView } from './rule.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 
 /** So many requests are sent before all outcomes are looked at again; in large clusters, where that takes seconds, all at once. */

@@ -1,41 +1,42 @@
 import { isEqual, memoize, once, partition } from 'es-toolkit';
+import { casesNamed, didNotPass, failed, nodesOf, unique } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
 import { gapsIn, isNarrowed } from '../record/gaps.js';
-import { withAspects } from './aspects.js';
-import { attributedClaim, isAttributed } from './attributed-claim.js';
-import type { Attribution } from './attribution.js';
-import { choose } from './choose.js';
-import { claimsAcross } from './claims-across.js';
-import { coverageFindingsOf } from './coverage.js';
-import { mustHaveResult, withSeverityOfRoutes } from './declared-routes.js';
+import { evidenceOf } from './describe/evidence.js';
+import { failedRequest } from './describe/failed-request.js';
+import { diagnoseAgain, type Selection } from './describe/follow-up.js';
+import { narrowedTo, selectionFor } from './describe/selection-for.js';
+import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
-import { evidenceOf } from './evidence.js';
-import { claimsForExceededLimits } from './exceeded-limits.js';
-import { failedRequest } from './failed-request.js';
-import { claimsForFlakyTests } from './flaky-tests.js';
-import { diagnoseAgain, type Selection } from './follow-up.js';
-import { casesNamed, failed, nodesOf, odd, unique } from './look.js';
-import { missingResults } from './missing-results.js';
-import { withoutGuesses } from './name/unknown-conclusions.js';
-import { isFailure } from './observations.js';
-import { canBePart, withOneCause } from './one-cause.js';
-import { withOneSource } from './one-source.js';
-import { attributionsOf } from './remainder.js';
-import { withoutOthersRest } from './resting-providers.js';
-import type { Claim, Rule, RunView } from './rule.js';
+import { withPattern } from './facts/shown-patterns.js';
+import { withoutCases } from './facts/without-cases.js';
+import { attributedClaim, isAttributed } from './locate/cases/attributed-claim.js';
+import type { Attribution } from './locate/cases/attribution.js';
+import { isFailure } from './locate/cases/observations.js';
+import { attributionsOf } from './locate/cases/remainder.js';
+import { mustHaveResult, withSeverityOfRoutes } from './policy/declared-routes.js';
+import { applyWaivers } from './policy/waivers.js';
+import { withAspects } from './resolve/aspects.js';
+import { choose } from './resolve/choose.js';
+import { claimsAcross } from './resolve/claims-across.js';
+import { missingResults } from './resolve/missing-results.js';
+import { canBePart, withOneCause } from './resolve/one-cause.js';
+import { withOneSource } from './resolve/one-source.js';
+import { withoutGuesses } from './resolve/unknown-conclusions.js';
+import { withoutOthersRest } from './resolve/unrelated-cooldowns.js';
+import type { Claim, Rule } from './rule.js';
+import { coverageFindingsOf } from './rules/coverage.js';
+import { claimsForExceededLimits } from './rules/exceeded-limits.js';
+import { claimsForFlakyTests } from './rules/flaky-tests.js';
 import { allRules } from './rules/registry.js';
-import { narrowedTo, selectionFor } from './selection-for.js';
-import { diagnoseShard } from './shard-finding.js';
-import { withPattern } from './shown-patterns.js';
-import { claimsForSkippedRoutes } from './skipped-routes.js';
+import { diagnoseShard } from './rules/shard-finding.js';
+import { claimsForSkippedRoutes } from './rules/skipped-routes.js';
 import { attachSpecsToClaims } from './specs/known-causes.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
-import { withTimeouts } from './timeout-facts.js';
-import { applyWaivers } from './waivers.js';
-import { withoutCases } from './without-cases.js';
 
 function findingOf(view: RunView, claim: Claim, narrowed: (selection: Selection) => Claims): Finding {
   const { facts: _facts, ...finding } = claim.finding;
@@ -82,7 +83,7 @@ function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
 /** Chooses among claims that compete for the same failures. */
 function resolveClaims(view: RunView, proposed: readonly Claim[]): readonly Claim[] {
   const red = new Set(view.cells.filter(failed).map((testCase) => testCase.id));
-  const open = new Set(view.cells.filter((testCase) => odd(testCase) && !failed(testCase)).map((testCase) => testCase.id));
+  const open = new Set(view.cells.filter((testCase) => didNotPass(testCase) && !failed(testCase)).map((testCase) => testCase.id));
   return withoutParts(view, withOneSource(view, choose(withoutOthersRest(view, withoutGuesses(view, proposed)), red, open)));
 }
 
@@ -125,7 +126,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
 /** A warning does not fail the run, so it cannot excuse a declared route or a spec that has no result. */
 function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return cells;
-  return casesNamed(view, cells).flatMap((testCase) => (mustHaveResult(view, testCase) && odd(testCase) ? [] : testCase.id));
+  return casesNamed(view, cells).flatMap((testCase) => (mustHaveResult(view, testCase) && didNotPass(testCase) ? [] : testCase.id));
 }
 
 /** The fewest checks that lead to a finding again. Undefined where it takes all, or where its rule knows a better way to show it. */

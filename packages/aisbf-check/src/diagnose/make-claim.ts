@@ -1,7 +1,8 @@
+import type { JudgedCase } from '../judge/run-view.js';
 import type { Finding, Suspect } from '../model/finding.js';
-import { describeFinding } from './findings/describe-finding.js';
-import type { NamedFinding, PageName } from './findings/named-finding.js';
-import type { Claim, JudgedCase } from './rule.js';
+import { describeFinding } from './describe/describe-finding.js';
+import type { NamedFinding, PageName } from './describe/named-finding.js';
+import type { Claim } from './rule.js';
 
 export interface ClaimParts {
   readonly finding: NamedFinding | PageName;

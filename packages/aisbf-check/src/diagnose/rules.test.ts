@@ -8,10 +8,10 @@ import { lost } from '../../testing/stored/scenarios/parts.js';
 import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
 import { across, findingsOf, narrowed, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
 import { withResults } from '../../testing/stored/with-results.js';
+import { failed } from '../judge/result-queries.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import { catalogue } from './findings/catalogue.js';
-import { failed } from './look.js';
 import { pageRules } from './name/page-rules.js';
 
 const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>

@@ -3,8 +3,9 @@ import { diagnosed } from '../../testing/stored/diagnosed.js';
 import { failing } from '../../testing/stored/given-results.js';
 import { healthy, stored } from '../../testing/stored/records.js';
 import { type Given, withResults } from '../../testing/stored/with-results.js';
+import type { RunView } from '../judge/run-view.js';
 import { diagnoseFully } from './diagnose.js';
-import type { Rule, RunView } from './rule.js';
+import type { Rule } from './rule.js';
 import { provider } from './rules/provider.js';
 
 const now = new Date('2026-05-05T12:00:00Z');

@@ -5,9 +5,10 @@ import { checksNamed } from '../../testing/stored/checks-named.js';
 import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
 import { type Edit, http, httpOf, instead, patched, sql, type Where } from '../../testing/stored/edits.js';
 import { healthy, stored } from '../../testing/stored/records.js';
+import type { RunView } from '../judge/run-view.js';
 import type { Outcome } from '../model/observation.js';
 import { pageRules } from './name/page-rules.js';
-import type { Rule, RunView } from './rule.js';
+import type { Rule } from './rule.js';
 import { balancerUpstreams } from './rules/balancer-upstreams.js';
 
 const pages = (...ids: readonly string[]): Pick<Rule, 'propose'> => ({

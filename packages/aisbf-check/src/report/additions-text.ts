@@ -1,5 +1,5 @@
-import { diagnoseAgain, gateAgain } from '../diagnose/follow-up.js';
-import type { RunView } from '../diagnose/rule.js';
+import { diagnoseAgain, gateAgain } from '../diagnose/describe/follow-up.js';
+import type { RunView } from '../judge/run-view.js';
 import { isNarrowed } from '../record/gaps.js';
 import type { Addition } from './additions.js';
 import { plural } from './words.js';

@@ -2,8 +2,8 @@ import { isAuthenticationOff } from '../checks/core/choices.js';
 import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
 import { isUndeclared } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import { groupedBy, text, unique } from '../diagnose/look.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { groupedBy, text, unique } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { Secret } from '../model/secret.js';
 
 /** A line of the cluster file, or an option, that would make the run test more. */

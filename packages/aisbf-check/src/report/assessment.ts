@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import type { Document } from './document.js';

@@ -1,5 +1,5 @@
-import { casesOf } from '../diagnose/look.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { casesOf } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import type { CheckSummary } from './document.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { aCheck, judged, viewOf } from '../../testing/report/a-view.js';
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import type { Json } from '../model/test-result.js';
 import { buildDocument } from './build-document.js';
 import { documentSchema } from './document-schema.js';

@@ -1,5 +1,5 @@
-import { casesOf } from '../diagnose/look.js';
-import type { RunView } from '../diagnose/rule.js';
+import { casesOf } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 

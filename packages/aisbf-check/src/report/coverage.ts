@@ -3,7 +3,7 @@ import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } f
 import { DECLARATIONS, type DeclarationName, declarationOf } from '../checks/core/declare.js';
 import { missingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
 import type { CheckSummary } from './document.js';

@@ -1,5 +1,5 @@
-import { failed, groupedBy } from '../diagnose/look.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { failed, groupedBy } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { needsAddition } from './additions.js';
 import { columnOf, type Grid, markOf, SHARED_COLUMNS } from './grid-data.js';
 import { plural } from './words.js';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';

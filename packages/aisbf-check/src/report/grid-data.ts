@@ -1,5 +1,5 @@
-import { casesOf, groupedBy, passed } from '../diagnose/look.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { casesOf, groupedBy, passed } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
 import { MARKS } from './words.js';

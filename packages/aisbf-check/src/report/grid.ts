@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { foldedGrid } from './folded-grid.js';
 import { type Grid, gridOf } from './grid-data.js';
 import { plainTable } from './plain-table.js';

@@ -1,9 +1,9 @@
 import type { Check } from '../checks/core/check.js';
 import { isUndeclared } from '../checks/core/results.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
-import { testsDeclaredRoute } from '../diagnose/declared-routes.js';
-import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/exit-code.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
+import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/policy/exit-code.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 
 /** A required check that came to no result. */

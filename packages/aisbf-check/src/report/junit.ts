@@ -1,6 +1,6 @@
 import type { TestCase } from 'junit-report-builder';
-import { casesOf } from '../diagnose/look.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { casesOf } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import type { Spec } from '../model/spec.js';
 import type { TestResult } from '../model/test-result.js';

@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
 import { spentBy } from '../record/spent.js';

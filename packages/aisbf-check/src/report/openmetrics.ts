@@ -1,6 +1,6 @@
 import { Gauge, type OpenMetricsContentType, Registry } from 'prom-client';
 import { allChecks } from '../checks/registry.js';
-import type { JudgedCase } from '../diagnose/rule.js';
+import type { JudgedCase } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { scopeOf } from '../record/scope-of-run.js';
 import { spentBy } from '../record/spent.js';

@@ -1,4 +1,4 @@
-import { groupedBy } from '../diagnose/look.js';
+import { groupedBy } from '../judge/result-queries.js';
 import { oneLine } from './one-line.js';
 import type { PlanDocument } from './plan-document.js';
 import { proxyText } from './proxy-text.js';

@@ -1,9 +1,9 @@
 import { readResponse } from '../contracts/reading.js';
-import { blockingProviders } from '../diagnose/blocking-providers.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
-import { unreportedFailures } from '../diagnose/failed-probes.js';
-import { groupedBy } from '../diagnose/look.js';
-import type { RunView } from '../diagnose/rule.js';
+import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
+import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
+import { groupedBy } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';

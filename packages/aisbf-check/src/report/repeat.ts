@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { curlOf } from '../diagnose/curl.js';
-import type { JudgedCase, RunView } from '../diagnose/rule.js';
+import { curlOf } from '../diagnose/describe/curl.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, RedisRequest, SqlRequest, SqlValue, TlsRequest } from '../model/probe-request.js';
 import { shellQuote, shellRedisUrl } from '../model/shell-quote.js';
 import { handshakeOf } from './handshake.js';

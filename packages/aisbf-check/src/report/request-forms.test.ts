@@ -3,7 +3,7 @@ import { diagnosed, diagnosedRerun } from '../../testing/stored/diagnosed.js';
 import { instead } from '../../testing/stored/edits.js';
 import { healthy } from '../../testing/stored/records.js';
 import type { Route } from '../cluster-file/cluster.js';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { untestedForms } from './request-forms.js';
 
 const gapsOf = (view: RunView): readonly string[] => untestedForms(view).map(({ area, declare }) => `${area}: ${declare}`);

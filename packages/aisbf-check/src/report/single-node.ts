@@ -1,6 +1,6 @@
 import { probedNodes } from '../checks/core/nodes.js';
 import { httpResponseOf } from '../contracts/http-response.js';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 
 const NAMES_UPSTREAM = /(upstream|backend|served-by|node|pod)(-(addr|address|host|id|name|server))?$/;
 

@@ -1,5 +1,5 @@
-import { groupedBy } from '../diagnose/look.js';
-import type { RunView } from '../diagnose/rule.js';
+import { groupedBy } from '../judge/result-queries.js';
+import type { RunView } from '../judge/run-view.js';
 import { spentBy } from '../record/spent.js';
 import { needsAddition } from './additions.js';
 import { convergenceOf, convergenceTable } from './convergence.js';

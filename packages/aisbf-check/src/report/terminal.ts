@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { type Addition, additionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
 import type { Document } from './document.js';

@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';

@@ -1,5 +1,5 @@
 import { maxBy } from 'es-toolkit';
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import type { Observation, Waited } from '../model/observation.js';
 import type { Document } from './document.js';
 import { headlineOf } from './headline.js';

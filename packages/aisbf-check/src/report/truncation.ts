@@ -1,4 +1,4 @@
-import type { RunView } from '../diagnose/rule.js';
+import type { RunView } from '../judge/run-view.js';
 import { plural } from './words.js';
 
 /** What to say before anything else of a record without an end; undefined where the run came to its end, be it by an interruption. */

@@ -1,4 +1,4 @@
-import { countsSentence, statesCounts } from '../diagnose/counts-sentence.js';
+import { countsSentence, statesCounts } from '../diagnose/describe/counts-sentence.js';
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 

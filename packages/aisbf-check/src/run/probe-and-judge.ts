@@ -1,7 +1,7 @@
 import type { Check } from '../checks/core/check.js';
 import { contractOf } from '../contracts/registry.js';
 import { casesToRepeat } from '../diagnose/cases-to-repeat.js';
-import { judgeRecord } from '../diagnose/judge.js';
+import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
 import type { ChooseRepeats } from '../probe/repeat.js';
 

@@ -9,7 +9,7 @@ import { placed } from '../cluster-file/problem.js';
 import { withProxy } from '../cluster-file/with-proxy.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import { todaysCheck } from '../compat/todays-check.js';
-import type { Baseline } from '../diagnose/baseline.js';
+import type { Baseline } from '../diagnose/policy/baseline.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';

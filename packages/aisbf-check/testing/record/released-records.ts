@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { currentFindingId } from '../../src/diagnose/finding-aliases.js';
+import { currentFindingId } from '../../src/diagnose/policy/finding-aliases.js';
 import type { RunRecord } from '../../src/record/events.js';
 import { recordOf } from '../../src/record/reader.js';
 import type { Document } from '../../src/report/document.js';

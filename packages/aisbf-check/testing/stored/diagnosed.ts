@@ -1,8 +1,8 @@
 import { allChecks } from '../../src/checks/registry.js';
 import { contractOf } from '../../src/contracts/registry.js';
 import { diagnoseFully } from '../../src/diagnose/diagnose.js';
-import { judgeRecord } from '../../src/diagnose/judge.js';
-import type { RunView } from '../../src/diagnose/rule.js';
+import { judgeRecord } from '../../src/judge/judge.js';
+import type { RunView } from '../../src/judge/run-view.js';
 import type { Finding } from '../../src/model/finding.js';
 import { oncePer } from '../../src/model/once.js';
 import type { RunRecord } from '../../src/record/events.js';

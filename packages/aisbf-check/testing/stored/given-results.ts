@@ -1,5 +1,5 @@
 import type { Cluster } from '../../src/cluster-file/cluster.js';
-import type { RunView } from '../../src/diagnose/rule.js';
+import type { RunView } from '../../src/judge/run-view.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 import type { Given } from './with-results.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Check } from '../../src/checks/core/check.js';
 import { contractOf } from '../../src/contracts/registry.js';
-import { judgeRecord } from '../../src/diagnose/judge.js';
+import { judgeRecord } from '../../src/judge/judge.js';
 import type { TestResult } from '../../src/model/test-result.js';
 import { stored } from './records.js';
 import { type RerunOptions, rerun } from './rerun.js';

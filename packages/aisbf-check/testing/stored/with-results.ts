@@ -1,5 +1,5 @@
-import { withBasis } from '../../src/diagnose/judge.js';
-import type { RunView } from '../../src/diagnose/rule.js';
+import { withBasis } from '../../src/judge/judge.js';
+import type { RunView } from '../../src/judge/run-view.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 

@@ -1,7 +1,7 @@
 /** Settings that no node lists: checks prove them by their effect. */
 
-import { casesOf, count, failedWith, passed, text } from '../../diagnose/look.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { casesOf, count, failedWith, passed, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { BALANCER, bySingle, identity, MYSQL, node, REDIS, setting, single, type Topic } from '../topic.js';
 

@@ -2,8 +2,8 @@
 
 import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/database-state/requests.js';
-import { casesOf, texts } from '../../diagnose/look.js';
-import type { RunView } from '../../diagnose/rule.js';
+import { casesOf, texts } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import { inventoryOf, rowsOf } from '../sources.js';
 import {

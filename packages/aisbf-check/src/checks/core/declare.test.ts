@@ -8,7 +8,7 @@ import { healthy } from '../../../testing/stored/records.js';
 import { rerun } from '../../../testing/stored/rerun.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { parseCluster } from '../../cluster-file/load.js';
-import { canPass } from '../../diagnose/exit-code.js';
+import { canPass } from '../../diagnose/policy/exit-code.js';
 import type { RunRecord } from '../../record/events.js';
 import { consistency } from '../consistency/check.js';
 import { allChecks, checkById } from '../registry.js';

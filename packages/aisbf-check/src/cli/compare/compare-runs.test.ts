@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { allChecks } from '../../checks/registry.js';
-import { applyBaseline } from '../../diagnose/baseline.js';
+import { applyBaseline } from '../../diagnose/policy/baseline.js';
 import type { Finding } from '../../model/finding.js';
 import { readRecord } from '../../record/reader.js';
 import { type Assessment, assess } from '../../run/assess.js';

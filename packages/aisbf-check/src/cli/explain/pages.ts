@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { currentFindingId } from '../../diagnose/finding-aliases.js';
+import { currentFindingId } from '../../diagnose/policy/finding-aliases.js';
 import { checkPages, docsFolder } from '../../model/package-info.js';
 import { faultPages } from './fault-pages.js';
 import { findingPage } from './finding-page.js';

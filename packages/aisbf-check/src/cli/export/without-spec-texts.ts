@@ -1,7 +1,7 @@
 import { mapValues, omit, pick } from 'es-toolkit';
 import type { Check } from '../../checks/core/check.js';
 import { contractOf } from '../../contracts/registry.js';
-import { judgeRecord } from '../../diagnose/judge.js';
+import { judgeRecord } from '../../judge/judge.js';
 import { caseId } from '../../model/case-id.js';
 import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';

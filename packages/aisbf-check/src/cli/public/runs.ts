@@ -8,8 +8,8 @@ export { readConfigurationText, readTokenText } from '../../cluster-file/read-te
 export { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../../cluster-file/without-secrets.js';
 export { parseModel } from '../../contracts/model-grammar.js';
+export { titleForAll, titleValues } from '../../diagnose/describe/title-for-all.js';
 export { checksThatShow } from '../../diagnose/diagnose.js';
-export { titleForAll, titleValues } from '../../diagnose/findings/title-for-all.js';
 export { locate } from '../../diagnose/locate/locate.js';
 export { notifySecrets, secretsOf } from '../../probe/tokens.js';
 export { readStart } from '../../record/reader.js';

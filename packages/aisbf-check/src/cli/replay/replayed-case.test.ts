@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { JudgedCase } from '../../diagnose/rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
 import { replayText } from '../replay-run.js';

@@ -1,4 +1,4 @@
-import type { JudgedCase } from '../../diagnose/rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
 /** What became of a test case that had failed. */

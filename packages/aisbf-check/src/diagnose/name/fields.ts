@@ -1,8 +1,8 @@
+import { isMap, map, numberIn, passed, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Json } from '../../model/test-result.js';
-import { comparisonOf } from '../balancer-claim.js';
-import { decisiveExchange } from '../gateway-responses.js';
-import { isMap, map, numberIn, passed, text } from '../look.js';
-import type { JudgedCase, RunView } from '../rule.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
+import { comparisonOf } from '../rules/balancer-claim.js';
 import { PATTERN_FIELDS } from './pattern-words.js';
 import { onEachNode } from './traits.js';
 

@@ -1,9 +1,9 @@
+import { didNotPass, directCasesOn, groupedBy, nodesOf, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { oncePer } from '../../model/once.js';
 import type { Condition, Text } from '../findings/catalogue-entry.js';
-import { groupedBy, nodesOf, odd, on, text, unique } from '../look.js';
 import { balancerSuspect, everything, nodeSuspect } from '../make-claim.js';
-import type { JudgedCase, RunView } from '../rule.js';
 import { fieldNamed } from './fields.js';
 import { holds, listOf, readPhrase, select } from './phrase.js';
 import type { Match } from './scopes.js';
@@ -31,7 +31,7 @@ export interface Located extends Match {
   readonly suspects: readonly Suspect[];
 }
 
-const oddCases = oncePer((view: RunView) => view.cells.filter(odd));
+const oddCases = oncePer((view: RunView) => view.cells.filter(didNotPass));
 
 const indexes = oncePer((_: RunView) => new Map<Condition['of'], ReadonlyMap<string, readonly JudgedCase[]>>());
 
@@ -45,7 +45,7 @@ function located(view: RunView, { of, among }: Condition, failures: readonly Jud
   const suspects = [...new Map(failures.flatMap((testCase) => COMPONENTS[of](testCase) ?? []).map((one) => [one.level, one])).values()];
   const nodes = unique(failures.flatMap(({ cell }) => cell.node ?? []));
   const counts = (node: string): boolean =>
-    among === undefined || on(view, node).some((testCase) => readPhrase(among).test(testCase, view));
+    among === undefined || directCasesOn(view, node).some((testCase) => readPhrase(among).test(testCase, view));
   const isEverywhere = nodes.length > 1 && nodesOf(view).every((node) => nodes.includes(node) || !counts(node));
   return { view, failures, nodes, suspects, isEverywhere, there: suspects.flatMap(({ level }) => casesAt(view, of, level)) };
 }

@@ -1,3 +1,4 @@
+import { nodesOf, text } from '../../judge/result-queries.js';
 import {
   diagnoseAgain,
   doctorAgain,
@@ -14,9 +15,8 @@ import {
   redisCli,
   scanKeys,
   showCertificate,
-} from '../follow-up.js';
-import { decisiveExchange } from '../gateway-responses.js';
-import { nodesOf, text } from '../look.js';
+} from '../describe/follow-up.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './scopes.js';
 
 /** `next: NAME argument` in a page. Undefined leaves it to the default: the request that failed. */

@@ -3,8 +3,8 @@ import { diagnosed } from '../../../testing/stored/diagnosed.js';
 import { failing } from '../../../testing/stored/given-results.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { type Given, withResults } from '../../../testing/stored/with-results.js';
+import { describeFinding } from '../describe/describe-finding.js';
 import { diagnose } from '../diagnose.js';
-import { describeFinding } from '../findings/describe-finding.js';
 
 const found = (...given: readonly Given[]) => diagnose(withResults(diagnosed(healthy()).view, given), new Date());
 

@@ -1,10 +1,11 @@
+import { didNotPass, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import type { FindingId } from '../describe/named-finding.js';
 import { catalogue } from '../findings/catalogue.js';
 import { type CatalogueEntry, type Explanation, formsOf, type Variant } from '../findings/catalogue-entry.js';
-import type { FindingId } from '../findings/named-finding.js';
-import { odd, unique } from '../look.js';
 import { everything, makeClaim } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 import { type Located, matchesOf } from './matches.js';
 import { NEXT_COMMANDS } from './next-commands.js';
 import { holds, listOf, named, select } from './phrase.js';
@@ -50,7 +51,7 @@ function claimOf(match: Located, id: FindingId, variants: readonly string[], exp
     suspects,
     facts: unique([facts].flat().flatMap((fact) => linesOf(match, fact))),
     next: named(NEXT_COMMANDS, command)(match, argument),
-    explains: [...match.failures, ...effectsOf(match, explanation).filter(odd)],
+    explains: [...match.failures, ...effectsOf(match, explanation).filter(didNotPass)],
     attribution: attribution ?? (suspects.includes(everything) ? 'everything' : 'attributed'),
     rivals: rival === 'component' ? match.suspects.map((one) => [one]) : listOf(rival).map((one) => suspectsIn(match, one)),
     comparedWith: countedAmong === 'checks' ? 'same-checks' : 'same-questions',

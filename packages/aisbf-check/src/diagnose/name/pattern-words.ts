@@ -1,11 +1,3 @@
-import { oncePer } from '../../model/once.js';
-import type { Json } from '../../model/test-result.js';
-import { failurePatternOf } from '../../patterns/failure-pattern.js';
-import { sourcesIn } from '../../patterns/sources.js';
-import { areStaggered } from '../../patterns/spells.js';
-import { failsOtherwiseThere, twinsPass } from '../balancer-claim.js';
-import { isStreamWithin } from '../consequences.js';
-import { exchangesWith } from '../gateway-responses.js';
 import {
   balancerChats,
   count,
@@ -19,12 +11,20 @@ import {
   servedNode,
   text,
   unique,
-} from '../look.js';
-import { failsLike, isServerError } from '../look-ups.js';
-import { concernsResponses, sickNodes, timedOut } from '../node-states.js';
-import { areNodesOwn, endsOf, failsAsWhole, isCutByOutage, isTurnedAway } from '../partial-failures.js';
-import type { JudgedCase, RunView } from '../rule.js';
-import { seriesAt, seriesIn, shownBy } from '../shown-patterns.js';
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import type { Json } from '../../model/test-result.js';
+import { failurePatternOf } from '../../patterns/failure-pattern.js';
+import { sourcesIn } from '../../patterns/sources.js';
+import { areStaggered } from '../../patterns/spells.js';
+import { isStreamWithin } from '../facts/consequences.js';
+import { exchangesWith } from '../facts/gateway-responses.js';
+import { failsLike, isServerError } from '../facts/look-ups.js';
+import { concernsResponses, sickNodes, timedOut } from '../facts/node-states.js';
+import { areNodesOwn, endsOf, failsAsWhole, isCutByOutage, isTurnedAway } from '../facts/partial-failures.js';
+import { seriesAt, seriesIn, shownBy } from '../facts/shown-patterns.js';
+import { failsOtherwiseThere, twinsPass } from '../rules/balancer-claim.js';
 import type { Match, Scope } from './scopes.js';
 import type { Test } from './traits.js';
 

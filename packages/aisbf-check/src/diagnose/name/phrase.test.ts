@@ -3,7 +3,7 @@ import { diagnosed } from '../../../testing/stored/diagnosed.js';
 import { failing } from '../../../testing/stored/given-results.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { withResults } from '../../../testing/stored/with-results.js';
-import { failed } from '../look.js';
+import { failed } from '../../judge/result-queries.js';
 import { readPhrase } from './phrase.js';
 import { filled } from './template.js';
 

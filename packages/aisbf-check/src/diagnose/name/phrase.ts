@@ -1,7 +1,7 @@
 import { memoize } from 'es-toolkit';
+import { failedWith } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { Guard, Phrases } from '../findings/catalogue-entry.js';
-import { failedWith } from '../look.js';
-import type { JudgedCase } from '../rule.js';
 import { fieldNamed } from './fields.js';
 import { type Match, SCOPES } from './scopes.js';
 import { type Test, TRAITS } from './traits.js';

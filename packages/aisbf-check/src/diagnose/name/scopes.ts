@@ -1,7 +1,7 @@
-import { failingOn, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer, withoutPeers } from '../consequences.js';
-import { failed, flag, map, nodesOf, reachCases, text } from '../look.js';
-import { failedLookUps, lateForStore, untestedCache, usersWithoutMysql, waitingForStore, withoutDatabase } from '../look-ups.js';
-import type { JudgedCase, RunView } from '../rule.js';
+import { failed, flag, map, nodesOf, reachCases, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failingOn, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer, withoutPeers } from '../facts/consequences.js';
+import { failedLookUps, lateForStore, untestedCache, usersWithoutMysql, waitingForStore, withoutDatabase } from '../facts/look-ups.js';
 import { PATTERN_SCOPES } from './pattern-words.js';
 
 /** Failures that a page names, and where they are. */

@@ -1,11 +1,11 @@
+import { isList, isMap, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Json } from '../../model/test-result.js';
+import { whichChatsFail } from '../describe/in-common.js';
+import { errorsInTheirWords } from '../describe/in-their-words.js';
+import { inFull } from '../describe/suspect-names.js';
+import { failedLookUps } from '../facts/look-ups.js';
 import type { Fact } from '../findings/catalogue-entry.js';
-import { inFull } from '../findings/suspect-names.js';
-import { whichChatsFail } from '../in-common.js';
-import { errorsInTheirWords } from '../in-their-words.js';
-import { isList, isMap, nodesOf, plural, unique } from '../look.js';
-import { failedLookUps } from '../look-ups.js';
-import type { JudgedCase, RunView } from '../rule.js';
 import { fieldNamed } from './fields.js';
 import { holds, named, select } from './phrase.js';
 import type { Match } from './scopes.js';

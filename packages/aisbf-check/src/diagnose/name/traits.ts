@@ -1,12 +1,6 @@
-import { saysMissing } from '../../model/mysql-missing.js';
-import { oncePer } from '../../model/once.js';
-import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
-import { twinsPass } from '../balancer-claim.js';
-import { isBlocked } from '../consequences.js';
-import { isCutStream } from '../cut-stream.js';
-import { areMadeByGateway, exchangesWith } from '../gateway-responses.js';
 import {
   casesOf,
+  directCasesOn,
   directChatsOn,
   failed,
   failedWith,
@@ -16,13 +10,19 @@ import {
   isNodesOwnError,
   isUser,
   nodesOf,
-  on,
   passed,
+  sameChatOnEachNode,
   servedNode,
   text,
-  twins,
-} from '../look.js';
-import { isErrorOfEveryNode, isLate, silentStore } from '../look-ups.js';
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { saysMissing } from '../../model/mysql-missing.js';
+import { oncePer } from '../../model/once.js';
+import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
+import { isBlocked } from '../facts/consequences.js';
+import { isCutStream } from '../facts/cut-stream.js';
+import { areMadeByGateway, exchangesWith } from '../facts/gateway-responses.js';
+import { isErrorOfEveryNode, isLate, silentStore } from '../facts/look-ups.js';
 import {
   acceptedIdentities,
   concernsResponses,
@@ -31,9 +31,9 @@ import {
   nodesWithAuthSignal,
   openNodes,
   unreachableNodes,
-} from '../node-states.js';
-import { everyUserUnknown, followsDatabase, refusedUser } from '../other-database.js';
-import type { JudgedCase, RunView } from '../rule.js';
+} from '../facts/node-states.js';
+import { everyUserUnknown, followsDatabase, refusedUser } from '../facts/other-database.js';
+import { twinsPass } from '../rules/balancer-claim.js';
 import { PATTERN_TRAITS } from './pattern-words.js';
 
 export type Test = (testCase: JudgedCase, view: RunView) => boolean;
@@ -46,7 +46,7 @@ const directByRequest = oncePer((view: RunView) =>
 
 /** The same test case on each node, directly. */
 export const onEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  isChat(testCase) ? twins(view, testCase) : (directByRequest(view).get(requestOf(testCase)) ?? []);
+  isChat(testCase) ? sameChatOnEachNode(view, testCase) : (directByRequest(view).get(requestOf(testCase)) ?? []);
 
 const isMysqlServing = oncePer((view: RunView) =>
   [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
@@ -114,7 +114,7 @@ export const TRAITS: Readonly<Record<string, Test>> = {
     failingNodes(view).has(node) && !areMadeByGateway(directChatsOn(view, node).filter(failed)),
   /** Fewer passes than one for ten failures need no response of the node's own. */
   'partly-working'({ cell }, view) {
-    const own = on(view, cell.node ?? '').filter(concernsResponses);
+    const own = directCasesOn(view, cell.node ?? '').filter(concernsResponses);
     return 10 * own.filter(passed).length > own.filter(failed).length;
   },
   'checking-tokens': isCheckingTokens,

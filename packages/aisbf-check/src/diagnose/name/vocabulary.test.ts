@@ -11,7 +11,7 @@ import { TRAITS } from './traits.js';
 /** The compiler does not read pages: a misspelt word there would select nothing, and nobody would notice. */
 
 const src = join(import.meta.dirname, '../..');
-const source = ['checks', 'contracts', 'model', 'patterns', 'diagnose/name', 'diagnose/observer']
+const source = ['checks', 'contracts', 'model', 'patterns', 'diagnose/name', 'judge/observer']
   .flatMap((folder) => readdirSync(join(src, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(src, folder, name)))
   .filter((path) => /(?<!\.test)\.ts$/.test(path))
   .map((path) => readFileSync(path, 'utf8'))

@@ -1,17 +1,30 @@
 import type { Responded } from '../../contracts/exchange.js';
+import {
+  casesOf,
+  directCasesOn,
+  failed,
+  failedWith,
+  flag,
+  nodesOf,
+  passed,
+  reachCases,
+  responsesCase,
+  sameChatOnEachNode,
+  unique,
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { failurePatternOf, NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { type Shown, sampleOf } from '../../patterns/sample.js';
-import { againstBalancer } from '../balancer-claim.js';
-import { isBlocked } from '../consequences.js';
-import { probeBalancer, probeChat, readOften } from '../follow-up.js';
-import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
-import { inCommon } from '../in-common.js';
-import { inTheirWords } from '../in-their-words.js';
-import { casesOf, failed, failedWith, flag, nodesOf, on, passed, reachCases, responsesCase, twins, unique } from '../look.js';
+import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
+import { inCommon } from '../describe/in-common.js';
+import { inTheirWords } from '../describe/in-their-words.js';
+import { isBlocked } from '../facts/consequences.js';
+import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
+import { sickNodes } from '../facts/node-states.js';
 import { balancerSuspect, type ClaimParts, nodeSuspect } from '../make-claim.js';
-import { sickNodes } from '../node-states.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
+import { againstBalancer } from './balancer-claim.js';
 
 /** Errors that the balancer made by itself, and what it made them for. */
 
@@ -37,7 +50,7 @@ function isNodesOwn(view: RunView, { http }: Responded): boolean {
   return reached.some(
     (node) =>
       sick.has(node) ||
-      on(view, node).some((testCase) => failedWith(testCase, 'no-answer')) ||
+      directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer')) ||
       exchangesWith(view, node).some((direct) => direct.reading.isFromGateway && direct.http.status === http.status),
   );
 }
@@ -121,7 +134,7 @@ function givenUp(view: RunView, errors: readonly Responded[]): readonly GivenUp[
   return failedFor(view, errors).flatMap((testCase) => {
     const exchange = testCase.cell.route === undefined ? undefined : decisiveExchange(view, testCase);
     if (exchange === undefined) return [];
-    const direct = twins(view, testCase).flatMap((twin) => (passed(twin) ? (decisiveExchange(view, twin)?.tookMs ?? []) : []));
+    const direct = sameChatOnEachNode(view, testCase).flatMap((twin) => (passed(twin) ? (decisiveExchange(view, twin)?.tookMs ?? []) : []));
     return direct.length === 0 ? [] : [{ exchange, directMs: Math.max(...direct) }];
   });
 }

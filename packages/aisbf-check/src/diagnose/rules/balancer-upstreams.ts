@@ -1,8 +1,9 @@
-import { againstBalancer, comparisonOf } from '../balancer-claim.js';
-import { isBlocked, responsesFallTo, throughBalancer } from '../consequences.js';
-import { balancerShare, failedWith, map, nodesOf, on, passed, responsesCase, servedNode } from '../look.js';
+import { balancerShare, directCasesOn, failedWith, map, nodesOf, passed, responsesCase, servedNode } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { isBlocked, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
+import { againstBalancer, comparisonOf } from './balancer-claim.js';
 
 const isServedBy = (testCase: JudgedCase, nodes: readonly string[]): boolean => nodes.includes(servedNode(testCase) ?? '');
 
@@ -15,7 +16,7 @@ const byTheGateway = (responses: JudgedCase): boolean =>
 /** It answers whoever asks it directly, and all that the balancer sends there fails. */
 function isCutOff(view: RunView, node: string): boolean {
   const share = balancerShare(view, node);
-  const direct = on(view, node);
+  const direct = directCasesOn(view, node);
   const healthy = direct.some((testCase) => testCase.cell.check === 'node-health' && passed(testCase));
   return share.failed > 0 && share.failed === share.of && healthy && !direct.some((testCase) => failedWith(testCase, 'no-answer'));
 }

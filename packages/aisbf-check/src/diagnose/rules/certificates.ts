@@ -1,12 +1,13 @@
+import { casesOf, count, didNotPass, failed, failedWith, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
-import { failingOn, isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../consequences.js';
-import type { NamedFinding } from '../findings/named-finding.js';
-import { briefly } from '../findings/suspect-names.js';
-import { showCertificate } from '../follow-up.js';
-import { casesOf, count, failed, failedWith, nodesOf, odd, plural, text, unique } from '../look.js';
+import { showCertificate } from '../describe/follow-up.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import { briefly } from '../describe/suspect-names.js';
+import { failingOn, isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, everything, makeClaim, nodeSuspect } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
@@ -88,7 +89,7 @@ function lostTo(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCas
       (testCase) =>
         testCase.cell.check !== 'tls' && ofBalancer && testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase)),
     ),
-    ...casesOf(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && odd(testCase)),
+    ...casesOf(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
   ];
 }
 

@@ -3,15 +3,16 @@ import { limitIn, MIN_BURST } from '../../contracts/client-limits.js';
 import type { Responded } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
+import { didNotPass, directCasesOn, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
-import { withoutPeers } from '../consequences.js';
-import { exchangesWith } from '../gateway-responses.js';
-import { inTheirWords } from '../in-their-words.js';
-import { nodesOf, odd, on, plural, unique } from '../look.js';
+import { inTheirWords } from '../describe/in-their-words.js';
+import { withoutPeers } from '../facts/consequences.js';
+import { exchangesWith } from '../facts/gateway-responses.js';
+import { isTurnedAway } from '../facts/partial-failures.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { isTurnedAway } from '../partial-failures.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 const BALANCER = 'balancer';
 /** Fewer rejections of one node alone may come from a limit that the others were just below. */
@@ -69,7 +70,7 @@ function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
   };
   const explains = view.cells.filter(
     (testCase) =>
-      odd(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)) && !testCase.verdict.evidence.some(isOtherTrouble),
+      didNotPass(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)) && !testCase.verdict.evidence.some(isOtherTrouble),
   );
   const hitsRoutes = explains.some(({ cell }) => cell.check === 'route-matrix');
   // A limit that keeps declared routes from being tested has findings of its own.
@@ -91,7 +92,7 @@ function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
 function slowingNode(view: RunView, [node, another]: readonly string[]): readonly Claim[] {
   if (node === undefined || another !== undefined || nodesOf(view).length < 2) return [];
   const times = sumBy(exchangesWith(view, node), (one) => timesSlowed(view, one));
-  if (times < MIN_REJECTIONS || on(view, node).some(isTurnedAway)) return [];
+  if (times < MIN_REJECTIONS || directCasesOn(view, node).some(isTurnedAway)) return [];
   const facts = [`${node} rejected ${plural(times, 'request')} as too many, and served them at a slower pace; other nodes rejected none`];
   const finding = { id: 'node-rate-limits', variant: 'slows' } as const;
   const claim = makeClaim('client-refused', { finding, suspects: [nodeSuspect(node)], facts, explains: [] });

@@ -1,11 +1,12 @@
-import type { ConfigGap } from '../config-gaps.js';
-import { isBlocked } from '../consequences.js';
-import type { NamedFinding } from '../findings/named-finding.js';
-import { briefly, inFull } from '../findings/suspect-names.js';
-import { failed, failedWith, flag, nodesOf, servedNode, texts, unique } from '../look.js';
+import { failed, failedWith, flag, nodesOf, servedNode, texts, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import { briefly, inFull } from '../describe/suspect-names.js';
+import type { ConfigGap } from '../facts/config-gaps.js';
+import { isBlocked } from '../facts/consequences.js';
+import { itemName } from '../facts/node-listings.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { itemName } from '../node-listings.js';
-import type { Claim, JudgedCase, RunView } from '../rule.js';
+import type { Claim } from '../rule.js';
 
 /**
  * The comparisons that fail because of a gap: those of the nodes that lack the items, those without a majority, and those in which a node is

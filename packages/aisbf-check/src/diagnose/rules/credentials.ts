@@ -1,5 +1,3 @@
-import { isBlocked } from '../consequences.js';
-import { probeIdentity } from '../follow-up.js';
 import {
   acceptedCases,
   casesOf,
@@ -13,11 +11,14 @@ import {
   refusedAs,
   text,
   unique,
-} from '../look.js';
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { probeIdentity } from '../describe/follow-up.js';
+import { isBlocked } from '../facts/consequences.js';
+import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
+import { ownerFacts } from '../facts/token-owners.js';
 import { everything, makeClaim } from '../make-claim.js';
-import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../node-states.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
-import { ownerFacts } from '../token-owners.js';
+import type { Claim, Rule } from '../rule.js';
 import { exchangedTokens } from './exchanged-tokens.js';
 
 interface CredentialMistake {

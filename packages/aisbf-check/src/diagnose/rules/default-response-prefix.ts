@@ -1,8 +1,9 @@
-import { inFull } from '../findings/suspect-names.js';
-import { scanKeys } from '../follow-up.js';
-import { casesOf, failedWith, passed, text, texts } from '../look.js';
+import { casesOf, failedWith, passed, text, texts } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { scanKeys } from '../describe/follow-up.js';
+import { inFull } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
-import type { Rule, RunView } from '../rule.js';
+import type { Rule } from '../rule.js';
 
 /** True if chats have shown that no node stores its responses under the declared prefix. */
 function areResponsesElsewhere(view: RunView): boolean {

@@ -1,10 +1,11 @@
 import { groupBy } from 'es-toolkit';
-import { isBlocked } from '../consequences.js';
-import { inFull } from '../findings/suspect-names.js';
-import { directChats, failed, passed, plural } from '../look.js';
+import { directChats, failed, passed, plural } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { inFull } from '../describe/suspect-names.js';
+import { isBlocked } from '../facts/consequences.js';
+import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
-import { type ConfigItem, declaredItems, itemName, nodeListings, stateOn } from '../node-listings.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
   const emptyOn = nodeListings(view).filter((listings) => stateOn(listings, item) === 'empty');

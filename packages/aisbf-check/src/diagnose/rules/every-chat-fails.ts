@@ -1,8 +1,9 @@
-import { isBlocked, responsesFallTo } from '../consequences.js';
-import { directChats, failedWith, nodesOf, passed, plural, providersOf, unique } from '../look.js';
+import { directChats, failedWith, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { isBlocked, responsesFallTo } from '../facts/consequences.js';
+import { sickNodes, timedOut } from '../facts/node-states.js';
 import { type ClaimParts, everything, makeClaim } from '../make-claim.js';
-import { sickNodes, timedOut } from '../node-states.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 const broken = [
   'internal-error',

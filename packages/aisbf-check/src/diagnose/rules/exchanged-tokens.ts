@@ -1,8 +1,9 @@
-import { probeIdentity } from '../follow-up.js';
-import { casesNamed, identityOf, nodesOf, refusedAs, unique } from '../look.js';
+import { casesNamed, identityOf, nodesOf, refusedAs, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { probeIdentity } from '../describe/follow-up.js';
+import { ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
-import type { Claim, RunView } from '../rule.js';
-import { ownerOf } from '../token-owners.js';
+import type { Claim } from '../rule.js';
 
 /** Whose token an identity has instead of its own: another declared identity's. A token that no row holds and a node knows is a global one. */
 function holderOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {

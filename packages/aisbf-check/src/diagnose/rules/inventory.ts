@@ -1,10 +1,24 @@
+import {
+  casesOf,
+  didNotPass,
+  directCasesOn,
+  directChatsOn,
+  failed,
+  failedWith,
+  isUser,
+  nodesOf,
+  passed,
+  sameChatOnEachNode,
+  text,
+  unique,
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
-import { configGaps } from '../config-gaps.js';
-import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../consequences.js';
-import { casesOf, directChatsOn, failed, failedWith, isUser, nodesOf, odd, on, passed, text, twins, unique } from '../look.js';
+import { configGaps } from '../facts/config-gaps.js';
+import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import { openNodes } from '../facts/node-states.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { openNodes } from '../node-states.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
 const items = oncePer((view: RunView): readonly JudgedCase[] => [
@@ -26,7 +40,8 @@ const usersLost = (view: RunView, testCase: JudgedCase): boolean =>
 /** Routes over the nodes' own files that this node alone does not know: the apps' own list says which side of a disagreement is wrong. */
 const lacks = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
-    (testCase) => unlisted(testCase) && !ofUserRoute(testCase) && !usersLost(view, testCase) && twins(view, testCase).some(passed),
+    (testCase) =>
+      unlisted(testCase) && !ofUserRoute(testCase) && !usersLost(view, testCase) && sameChatOnEachNode(view, testCase).some(passed),
   );
 
 const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
@@ -43,7 +58,7 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
       )
     : [];
   return [
-    ...on(view, node).filter(
+    ...directCasesOn(view, node).filter(
       (testCase) =>
         unlisted(testCase) ||
         failedWith(testCase, 'empty') ||
@@ -142,7 +157,7 @@ export const inventory: Rule = {
       if (own.length === 0 && !settled) return [];
       // The declared release says which side of a disagreement about it is wrong.
       const named = own.some(otherThanDeclared) ? [...open.filter(isVersion), ...declaredSo] : [];
-      return [aboutNode(view, node, own, settled ? open.filter(odd) : named)];
+      return [aboutNode(view, node, own, settled ? open.filter(didNotPass) : named)];
     });
     return [...gaps, ...single, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
   },

@@ -1,8 +1,9 @@
-import { isBlocked } from '../consequences.js';
-import { inFull } from '../findings/suspect-names.js';
-import { casesOf, failedWith, groupedBy, identityOf, plural, unique } from '../look.js';
+import { casesOf, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { inFull } from '../describe/suspect-names.js';
+import { isBlocked } from '../facts/consequences.js';
 import { makeClaim } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 function modelOf({ ctx: { cluster, contract } }: RunView, routeId: string): string {
   const model = contract.parseModel(cluster.routes.find(({ id }) => id === routeId)?.model ?? '');

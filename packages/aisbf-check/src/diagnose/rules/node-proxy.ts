@@ -1,13 +1,14 @@
 import type { Responded } from '../../contracts/exchange.js';
 import { areClosedInFront } from '../../contracts/exchange.js';
+import { count, directCasesOn, directChats, failed, failedWith, groupedBy, nodesOf, passed, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
-import { isBlocked, responsesFallTo, throughBalancer, withoutPeers } from '../consequences.js';
-import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
-import { inCommon } from '../in-common.js';
-import { inTheirWords } from '../in-their-words.js';
-import { count, directChats, failed, failedWith, groupedBy, nodesOf, on, passed, unique } from '../look.js';
+import { inCommon } from '../describe/in-common.js';
+import { inTheirWords } from '../describe/in-their-words.js';
+import { isBlocked, responsesFallTo, throughBalancer, withoutPeers } from '../facts/consequences.js';
+import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { everything, makeClaim, nodeSuspect } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** Limits of clients and of bodies have findings of their own. */
 const OTHERS: readonly number[] = [413, 429];
@@ -29,7 +30,7 @@ function restingOn(view: RunView, errors: readonly Responded[], cases: readonly 
 }
 
 const failedFor = (view: RunView, node: string): readonly JudgedCase[] =>
-  restingOn(view, exchangesWith(view, node).filter(isProxys), on(view, node));
+  restingOn(view, exchangesWith(view, node).filter(isProxys), directCasesOn(view, node));
 
 /** The paths that proxies keep from every caller on purpose, while chats reach every node; none where they make any other error. */
 function closedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
@@ -80,7 +81,7 @@ export const nodeProxy: Rule = {
   propose(view): readonly Claim[] {
     const all = nodesOf(view);
     if (all.length > 1 && all.every((node) => failedFor(view, node).length > 0)) return [errorsOfEveryNode(view, all)];
-    const nodes = all.filter((node) => on(view, node).some(passed) && failedFor(view, node).length > 0);
+    const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && failedFor(view, node).length > 0);
     if (nodes.length === 0) return [];
     return [
       makeClaim('node-proxy', {
@@ -97,7 +98,7 @@ export const nodeProxy: Rule = {
         explains: [
           ...nodes.flatMap((node) => [
             ...failedFor(view, node),
-            ...on(view, node).filter(isBlocked),
+            ...directCasesOn(view, node).filter(isBlocked),
             ...throughBalancer(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
           ]),
           ...responsesFallTo(view, nodes),

@@ -1,10 +1,11 @@
+import { directChats } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { controlsOf, type Standing, standings } from '../controls.js';
-import { directChats } from '../look.js';
+import { controlsOf, type Standing, standings } from '../facts/controls.js';
+import { sickNodes } from '../facts/node-states.js';
+import { overProvider } from '../facts/over-provider.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { sickNodes } from '../node-states.js';
-import { overProvider } from '../over-provider.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** The direct asks of a provider through these nodes, when they were made. */
 function sendsOf(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {

@@ -1,17 +1,18 @@
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
+import { failed, failedWith, nodesOf, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { controlsOf } from '../controls.js';
-import { probeChat } from '../follow-up.js';
-import { exchangesWith } from '../gateway-responses.js';
-import { failed, failedWith, nodesOf, unique } from '../look.js';
+import { probeChat } from '../describe/follow-up.js';
+import { controlsOf } from '../facts/controls.js';
+import { exchangesWith } from '../facts/gateway-responses.js';
+import { sickNodes } from '../facts/node-states.js';
+import { overProvider } from '../facts/over-provider.js';
+import { callsTo, causeIn, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
+import { routesGoOn } from '../facts/rotations.js';
+import { seriesAt, shownBy } from '../facts/shown-patterns.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { sickNodes } from '../node-states.js';
-import { overProvider } from '../over-provider.js';
-import { callsTo, causeIn, isCompleted, providerStatusOf } from '../provider-calls.js';
-import { routesGoOn } from '../rotations.js';
-import type { Claim, Rule, RunView } from '../rule.js';
-import { seriesAt, shownBy } from '../shown-patterns.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** A provider says so itself; a proxy on one node's link to it does not. */
 const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;

@@ -1,13 +1,14 @@
 import { saysDisabled, whyDisabled } from '../../checks/scenarios/disabled-providers.js';
-import { controlsOf, type Standing, standings } from '../controls.js';
-import { probeChat } from '../follow-up.js';
-import { inTheirWords } from '../in-their-words.js';
-import { failed, failedWith, passed, plural, text, twins } from '../look.js';
+import { failed, failedWith, passed, plural, sameChatOnEachNode, text } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { probeChat } from '../describe/follow-up.js';
+import { inTheirWords } from '../describe/in-their-words.js';
+import { controlsOf, type Standing, standings } from '../facts/controls.js';
+import { overProvider } from '../facts/over-provider.js';
+import { callsTo } from '../facts/provider-calls.js';
+import { routesGoOn, routesNaming } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
-import { overProvider } from '../over-provider.js';
-import { callsTo } from '../provider-calls.js';
-import { routesGoOn, routesNaming } from '../rotations.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 function claimFor(view: RunView, { provider, cooling }: Standing, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = callsTo(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
@@ -17,7 +18,7 @@ function claimFor(view: RunView, { provider, cooling }: Standing, broken: Readon
   const routes = routesNaming(view, provider);
   // It is off on every node: a rotation that completes on one was skipped on another for a different member.
   const cells = overProvider(view, provider).filter(
-    (cell) => !(text(cell, 'because') === 'would-trip-cooldown' && twins(view, cell).some(passed)),
+    (cell) => !(text(cell, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, cell).some(passed)),
   );
   return [
     makeClaim('provider-unavailable', {

@@ -1,16 +1,17 @@
+import { failed, failedWith, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { apartFromOverpriced, controlsOf, type Standing, standings, streamControlsOf } from '../controls.js';
-import { routesOver } from '../declared-routes.js';
-import type { NamedFinding } from '../findings/named-finding.js';
-import { errorsInTheirWords, inTheirWords } from '../in-their-words.js';
-import { failed, failedWith, nodesOf, plural, unique } from '../look.js';
+import { errorsInTheirWords, inTheirWords } from '../describe/in-their-words.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import { apartFromOverpriced, controlsOf, type Standing, standings, streamControlsOf } from '../facts/controls.js';
+import { sickNodes } from '../facts/node-states.js';
+import { overProvider } from '../facts/over-provider.js';
+import { isOwnError } from '../facts/own-error.js';
+import { causeIn, failedCallsTo, modelsOf } from '../facts/provider-calls.js';
+import { isCovered, routesGoOn, routesNaming } from '../facts/rotations.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import { sickNodes } from '../node-states.js';
-import { overProvider } from '../over-provider.js';
-import { isOwnError } from '../own-error.js';
-import { causeIn, failedCallsTo, modelsOf } from '../provider-calls.js';
-import { isCovered, routesGoOn, routesNaming } from '../rotations.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import { routesOver } from '../policy/declared-routes.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** What a provider does wrong, by the codes that its failures have. */
 const ways = [

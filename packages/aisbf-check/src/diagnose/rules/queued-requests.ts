@@ -1,4 +1,7 @@
 import { partition } from 'es-toolkit';
+import { observationsOf, restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { count, failedWith, plural, providersOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
@@ -12,12 +15,10 @@ import {
   mayHaveMet,
   placeOf,
   wasSentOverHttp,
-} from '../blocking-providers.js';
-import { count, failedWith, plural, providersOf } from '../look.js';
+} from '../facts/blocking-providers.js';
+import { overProvider } from '../facts/over-provider.js';
 import { makeClaim } from '../make-claim.js';
-import { observationsOf, restsOnTime } from '../observer/time-verdicts.js';
-import { overProvider } from '../over-provider.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
 const MAX_QUEUED_CALLS = 4;

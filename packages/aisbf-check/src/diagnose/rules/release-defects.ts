@@ -1,17 +1,18 @@
 import { quirkThatBreaks } from '../../contracts/provider-endpoints.js';
 import { failsEveryChat } from '../../contracts/provider-types.js';
-import { isBlocked } from '../consequences.js';
-import { routesOver } from '../declared-routes.js';
-import { briefly } from '../findings/suspect-names.js';
-import { decisiveExchange, exchangesWith } from '../gateway-responses.js';
-import { inTheirWords } from '../in-their-words.js';
-import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../look.js';
+import { casesOf, failed, failedWith, groupedBy, nodesOf, passed, plural, providersOf, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { inTheirWords } from '../describe/in-their-words.js';
+import { briefly } from '../describe/suspect-names.js';
+import { isBlocked } from '../facts/consequences.js';
+import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
+import { jsonFrom } from '../facts/node-listings.js';
+import { overProvider } from '../facts/over-provider.js';
+import { callsTo } from '../facts/provider-calls.js';
+import { routesGoOn } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
-import { jsonFrom } from '../node-listings.js';
-import { overProvider } from '../over-provider.js';
-import { callsTo } from '../provider-calls.js';
-import { routesGoOn } from '../rotations.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import { routesOver } from '../policy/declared-routes.js';
+import type { Claim, Rule } from '../rule.js';
 
 const RULE = 'release-defects';
 

@@ -1,12 +1,13 @@
 import { responseView } from '../../contracts/http-response.js';
 import { versionSchema } from '../../contracts/schemas.js';
 import { isBefore, lacksVersion, NEWEST_RELEASE, OLDEST_RELEASE, WITHOUT_VERSION } from '../../contracts/supported-releases.js';
+import { failedWith, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { saysMissing } from '../../model/mysql-missing.js';
-import { exchangesWith } from '../gateway-responses.js';
-import { failedWith, nodesOf, plural, text, unique } from '../look.js';
+import { exchangesWith } from '../facts/gateway-responses.js';
+import { unreachableNodes } from '../facts/node-states.js';
 import { makeClaim } from '../make-claim.js';
-import { unreachableNodes } from '../node-states.js';
-import type { JudgedCase, Rule, RunView } from '../rule.js';
+import type { Rule } from '../rule.js';
 
 /** The release of a node in words, where that is older than every supported one. */
 function oldReleaseOf(view: RunView, node: string): readonly string[] {

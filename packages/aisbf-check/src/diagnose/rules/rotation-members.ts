@@ -1,9 +1,10 @@
+import { casesOf, directChats, failedWith, plural, text, texts, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { isBlocked } from '../consequences.js';
-import { controlsOf } from '../controls.js';
-import { casesOf, directChats, failedWith, plural, text, texts, unique } from '../look.js';
+import { isBlocked } from '../facts/consequences.js';
+import { controlsOf } from '../facts/controls.js';
 import { makeClaim, nodeSuspect } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 const names = (all: readonly string[]): string => all.join(', ');
 const membersOf = (testCase: JudgedCase): readonly string[] => texts(testCase, 'failedProviders');

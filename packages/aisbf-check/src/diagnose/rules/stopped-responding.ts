@@ -1,8 +1,9 @@
+import { failed, failedWith, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { isBlocked, withoutPeers } from '../consequences.js';
-import { failed, failedWith, nodesOf, plural, unique } from '../look.js';
+import { isBlocked, withoutPeers } from '../facts/consequences.js';
 import { everything, makeClaim } from '../make-claim.js';
-import type { JudgedCase, Rule, RunView } from '../rule.js';
+import type { Rule } from '../rule.js';
 
 /** Fewer requests without a response may all be of one outage that had not ended yet. */
 const ENOUGH = 20;

@@ -1,8 +1,9 @@
-import { isBlocked } from '../consequences.js';
-import { failed, unique } from '../look.js';
+import { failed, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { isBlocked } from '../facts/consequences.js';
+import { nodeListings } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
-import { nodeListings } from '../node-listings.js';
-import type { Claim, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 /** A member may be another rotation or an autoselect. */
 const NESTED = ['rotation', 'rotations', 'autoselect', 'autoselections'];

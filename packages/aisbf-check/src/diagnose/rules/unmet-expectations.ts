@@ -1,9 +1,10 @@
-import { isBlocked } from '../consequences.js';
-import { repeatChat } from '../failed-request.js';
-import { decisiveExchange } from '../gateway-responses.js';
-import { casesOf, failed, groupedBy, passed, text, unique } from '../look.js';
+import { casesOf, failed, groupedBy, passed, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { repeatChat } from '../describe/failed-request.js';
+import { isBlocked } from '../facts/consequences.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 const MAX_EXAMPLES = 2;
 

@@ -1,13 +1,27 @@
 import { httpExchanges } from '../../contracts/exchange.js';
-import { failingOn, isBlocked, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer } from '../consequences.js';
-import { lookUp, probeHealth } from '../follow-up.js';
-import { balancerShare, failed, failedWith, flag, nodesOf, on, passed, plural, responsesCase, servedNode, text, unique } from '../look.js';
+import {
+  balancerShare,
+  directCasesOn,
+  failed,
+  failedWith,
+  flag,
+  nodesOf,
+  passed,
+  plural,
+  responsesCase,
+  servedNode,
+  text,
+  unique,
+} from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { lookUp, probeHealth } from '../describe/follow-up.js';
+import { failingOn, isBlocked, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
+import { unreachableNodes } from '../facts/node-states.js';
 import { everything, makeClaim, nodeSuspect } from '../make-claim.js';
-import { unreachableNodes } from '../node-states.js';
-import type { Claim, JudgedCase, Rule, RunView } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 
 const classesOn = (view: RunView, node: string): string =>
-  unique(on(view, node).flatMap((testCase) => text(testCase, 'class') ?? [])).join(', ');
+  unique(directCasesOn(view, node).flatMap((testCase) => text(testCase, 'class') ?? [])).join(', ');
 
 const died = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
@@ -31,7 +45,7 @@ const PLAIN_TEXT = 'WRONG_VERSION_NUMBER';
 
 /** Why the first request got no response, in the words of this machine's client. */
 function wordsOn(view: RunView, node: string): string {
-  const observations = on(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
+  const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
   return httpExchanges(observations).find(({ lost }) => lost !== undefined)?.reading.words ?? '';
 }
 
@@ -42,7 +56,8 @@ const speaksNoTls = (view: RunView, node: string): boolean => classesOn(view, no
 function alertOn(view: RunView, node: string): readonly string[] {
   const [, alert] = / alert ([a-z]+(?: [a-z]+)*):/.exec(wordsOn(view, node)) ?? [];
   if (alert !== undefined) return [`TLS alert: ${alert}`];
-  const asks = on(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !classesOn(view, node).includes('timeout');
+  const asks =
+    directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !classesOn(view, node).includes('timeout');
   return asks ? [`${node} requests a client certificate, and closes the connection after the handshake`] : [];
 }
 

@@ -1,9 +1,9 @@
 import { intersection, partition } from 'es-toolkit';
+import { count, failedWith, groupedBy, passed, providersOf, servedNode, text, texts, unique } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import { count, failedWith, groupedBy, passed, providersOf, servedNode, text, texts, unique } from '../look.js';
 import { balancerSuspect, nodeSuspect } from '../make-claim.js';
-import type { JudgedCase } from '../rule.js';
 import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */

@@ -1,10 +1,11 @@
+import { cameLate } from '../../judge/observer/time-verdicts.js';
+import { casesNamed, count, failed, isChat, passed, providersOf, text, texts } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
-import { isProviderCode } from '../controls.js';
-import { isSkippedForProvider } from '../declared-routes.js';
-import { takesPart } from '../factors.js';
-import { casesNamed, count, failed, isChat, passed, providersOf, text, texts } from '../look.js';
-import { cameLate } from '../observer/time-verdicts.js';
-import type { Claim, JudgedCase, RunView } from '../rule.js';
+import { isProviderCode } from '../facts/controls.js';
+import { takesPart } from '../facts/factors.js';
+import { isSkippedForProvider } from '../policy/declared-routes.js';
+import type { Claim } from '../rule.js';
 import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
 
 /** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */

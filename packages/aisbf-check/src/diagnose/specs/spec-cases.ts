@@ -1,9 +1,9 @@
 import { generalEvidenceIn } from '../../checks/core/judging.js';
+import { casesOf, groupedBy, servedNode, text, texts } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
-import { casesOf, groupedBy, servedNode, text, texts } from '../look.js';
-import type { JudgedCase, RunView } from '../rule.js';
 
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 

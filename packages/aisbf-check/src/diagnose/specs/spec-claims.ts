@@ -1,11 +1,12 @@
 import { uniqBy } from 'es-toolkit';
+import { count, failed, groupedBy, text, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { repeatChat } from '../failed-request.js';
-import { diagnoseAgain } from '../follow-up.js';
-import { count, failed, groupedBy, text, unique } from '../look.js';
+import { repeatChat } from '../describe/failed-request.js';
+import { diagnoseAgain } from '../describe/follow-up.js';
 import { makeClaim } from '../make-claim.js';
-import type { Claim, JudgedCase, RunView } from '../rule.js';
+import type { Claim } from '../rule.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
 

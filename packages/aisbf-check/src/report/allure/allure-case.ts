@@ -1,5 +1,5 @@
 import type { Check } from '../../checks/core/check.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Spec } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';

@@ -1,4 +1,4 @@
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { parseJson } from '../../model/json-text.js';
 import type { Observation, Outcome, Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';

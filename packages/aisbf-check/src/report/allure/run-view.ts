@@ -1,4 +1,4 @@
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
 import { renderFinding } from '../finding-text.js';
 import { styleOf } from '../style.js';

@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
-import { failedWith, text, texts } from '../../diagnose/look.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { failedWith, text, texts } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { type Markup, NOTHING } from './markup.js';
 
 /** A line of a structural difference: `-` missing, `+` added, `~` changed. */

@@ -1,5 +1,5 @@
 import { html, raw } from 'hono/html';
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
 import type { Document } from '../document.js';

@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
 import { failureDetails, type SpecFailure, specFailures } from '../specs/spec-failures.js';
 import {

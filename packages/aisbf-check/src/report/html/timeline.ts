@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import { type Span, type TimelineRow, timelineOf } from '../timeline-data.js';
 import { type Markup, NOTHING } from './markup.js';
 

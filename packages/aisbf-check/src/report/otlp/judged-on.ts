@@ -1,4 +1,4 @@
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 /** What was concluded from one probe. */
 export interface JudgedOn {

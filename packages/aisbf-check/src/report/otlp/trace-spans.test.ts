@@ -2,7 +2,7 @@ import { SpanKind, SpanStatusCode } from '@opentelemetry/api';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
 import { expect, test } from 'vitest';
 import { aCheck, aFinding, httpRequest, judged, observed, viewOf } from '../../../testing/report/a-view.js';
-import type { JudgedCase } from '../../diagnose/rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { HttpResponse, Observation } from '../../model/observation.js';
 import { buildDocument } from '../build-document.js';
 import { traceSpans } from './trace-spans.js';

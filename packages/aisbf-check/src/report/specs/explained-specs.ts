@@ -1,6 +1,6 @@
 import { uniq } from 'es-toolkit';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { casesBySpec } from './spec-cases.js';
 

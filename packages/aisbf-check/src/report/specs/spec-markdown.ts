@@ -1,4 +1,4 @@
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
 import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
 import { MARKS, plural } from '../words.js';

@@ -1,4 +1,4 @@
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';

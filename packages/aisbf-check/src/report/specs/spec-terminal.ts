@@ -1,4 +1,4 @@
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Document } from '../document.js';
 import type { CasesOptions } from '../failing-cases.js';
 import { oneLine } from '../one-line.js';

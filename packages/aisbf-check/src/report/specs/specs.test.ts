@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { aCheck, aFinding, httpRequest, judged, observed, viewOf } from '../../../testing/report/a-view.js';
 import { aSpec, aStep } from '../../../testing/report/specs.js';
 import { withCluster } from '../../../testing/stored/given-results.js';
-import type { JudgedCase } from '../../diagnose/rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import type { Spec } from '../../model/spec.js';

@@ -1,8 +1,8 @@
 import { isWatch } from '../../changes/sources.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
-import { casesNamed } from '../../diagnose/look.js';
-import { cameLate, observationsOf, restsOnTime } from '../../diagnose/observer/time-verdicts.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { cameLate, observationsOf, restsOnTime } from '../../judge/observer/time-verdicts.js';
+import { casesNamed } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import type { Interim } from '../../probe/interim.js';
 

@@ -2,8 +2,8 @@ import type { Check } from '../../checks/core/check.js';
 import { replay } from '../../checks/core/drive.js';
 import { judgeCase } from '../../checks/core/judge-case.js';
 import { notSent } from '../../checks/core/not-sent.js';
-import { restsOnTime } from '../../diagnose/observer/time-verdicts.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { restsOnTime } from '../../judge/observer/time-verdicts.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Interim } from '../../probe/interim.js';
 

@@ -1,4 +1,4 @@
-import type { JudgedCase } from '../../diagnose/rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { allureAttachments, allureCase } from '../../report/allure/allure-case.js';
 import type { Assessment } from '../../report/assessment.js';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { failsRun } from '../../diagnose/exit-code.js';
-import type { JudgedCase } from '../../diagnose/rule.js';
+import { failsRun } from '../../diagnose/policy/exit-code.js';
+import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';

@@ -1,4 +1,4 @@
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { repeatCommand } from '../../report/repeat.js';

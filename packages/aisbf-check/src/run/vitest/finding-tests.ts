@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { failsRun } from '../../diagnose/exit-code.js';
+import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';

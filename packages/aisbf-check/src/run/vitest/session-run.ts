@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { Budget, Cluster } from '../../cluster-file/cluster.js';
-import type { RunView } from '../../diagnose/rule.js';
+import type { RunView } from '../../judge/run-view.js';
 import { failedCalls } from '../../probe/failed-calls.js';
 import type { Spent } from '../../record/events.js';
 import { type RunChecksOptions, type RunChecksResult, runChecks } from '../run-checks.js';

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
 import { cloneDeepWith } from 'es-toolkit';
 import { diagnose } from '../../../src/diagnose/diagnose.js';
-import { seenOf } from '../../../src/diagnose/judge.js';
-import { mergedView } from '../../../src/diagnose/merged-view.js';
-import type { JudgedCase, RunView } from '../../../src/diagnose/rule.js';
+import { seenOf } from '../../../src/judge/judge.js';
+import { mergedView } from '../../../src/judge/merged-view.js';
+import type { JudgedCase, RunView } from '../../../src/judge/run-view.js';
 import type { Finding } from '../../../src/model/finding.js';
 import { Secret } from '../../../src/model/secret.js';
 import { mergeRecords } from '../../../src/record/merge-records.js';

@@ -1,0 +1,62 @@
+import type { Evidence, FactorName, Suspect } from '../../model/finding.js';
+import { briefly } from './suspect-names.js';
+
+type Counts = Pick<Evidence, 'inside' | 'outside'>;
+
+/** Which tests were counted. */
+export interface Counted {
+  readonly noun: 'test' | 'request' | 'chat';
+  /** What follows the noun: `of shared-cache`. */
+  readonly which?: string;
+  /** The suspects have no other tests that these words describe. */
+  readonly isAll?: boolean;
+}
+
+/** What stands before the name of a suspect, and what it is compared with. */
+const WORDS: Readonly<Partial<Record<FactorName, readonly [string, string]>>> = {
+  node: ['on', 'on the other nodes'],
+  identity: ['as', 'as other identities'],
+  route: ['on route', 'on other routes'],
+  provider: ['with provider', 'with other providers'],
+  vantage: ['from', 'from elsewhere'],
+  environment: ['for environment', 'for other environments'],
+};
+
+function contrastOf(factor: FactorName, suspects: readonly Suspect[]): readonly (readonly [string, string])[] {
+  const names = suspects.filter((one) => one.factor === factor).map(({ level }) => level);
+  const [through, direct] = ['through the balancer', 'on the nodes directly'];
+  if (factor === 'entry') return [names.includes('balancer') ? [through, direct] : [direct, through]];
+  const words = WORDS[factor];
+  return words === undefined ? [] : [[`${words[0]} ${briefly(names)}`, words[1]]];
+}
+
+const contrastsOf = (suspects: readonly Suspect[]) =>
+  [...new Set(suspects.map(({ factor }) => factor))].flatMap((factor) => contrastOf(factor, suspects));
+
+/** `on aisbf-3 as admin`. */
+export const whereOf = (suspects: readonly Suspect[]): string =>
+  contrastsOf(suspects)
+    .map(([there]) => there)
+    .join(' ');
+
+const fail = (count: number): string => (count === 1 ? 'fails' : 'fail');
+
+/** `all 5 requests that need the user database fail on aisbf-3; the same 10 succeed on the other nodes`. */
+export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
+  const { noun, which = '', isAll = false } = counted;
+  const contrasts = contrastsOf(suspects);
+  const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${isAll && inside.of > 2 ? 'all ' : ''}${inside.of}`;
+  const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), whereOf(suspects)];
+  const here = words.filter((word) => word !== '').join(' ');
+  if (outside.of === 0) return here;
+  const elsewhere = (contrasts.length === 1 ? contrasts[0]?.[1] : undefined) ?? 'elsewhere';
+  if (outside.failed > 0) return `${here}; ${outside.failed} of ${outside.of} ${fail(outside.failed)} ${elsewhere}`;
+  // Another route or provider takes another request.
+  if (suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
+    return `${here}; none of ${outside.of} fails ${elsewhere}`;
+  return `${here}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
+}
+
+/** Whether a fact begins with these counts. */
+export const statesCounts = (fact: string, { inside }: Counts): boolean =>
+  new RegExp(`^(all )?${inside.failed} (of ${inside.of} |(test|request|chat)s? .*\\bfail)`).test(fact);

@@ -1,0 +1,47 @@
+import { casesNamed, failed, groupedBy, judged } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Evidence } from '../../model/finding.js';
+import { oncePer } from '../../model/once.js';
+import { canTell, fieldsWithout, type NameField, nameBy, takesPart } from '../facts/factors.js';
+import type { Claim } from '../rule.js';
+import { countedTests } from './counted-tests.js';
+import { countsSentence } from './counts-sentence.js';
+
+const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(failed).length, of: cases.length });
+
+/** Judged test cases by some fields of their names; findings of one kind compare by the same. */
+const judgedBy = oncePer((view: RunView) => {
+  const cases = view.cells.filter(judged);
+  const made = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
+  return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
+    const known = made.get(fields.join());
+    if (known !== undefined) return known;
+    const groups = groupedBy(cases, ({ cell }) => nameBy(fields, cell));
+    made.set(fields.join(), groups);
+    return groups;
+  };
+});
+
+/**
+ * Counts over test cases that can be compared: the explained failures, and every judged test case that differs from one of them in the suspects'
+ * own factors only; of a claim that compares with `same-checks`, every judged test case of their checks. Inside are those that all suspects
+ * take part in.
+ */
+export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
+  const { culprits, facts } = finding;
+  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(culprits);
+  const red = casesNamed(view, explains).filter(failed);
+  const own = red.filter((testCase) => takesPart(testCase, culprits));
+  // What fails elsewhere as a consequence, e.g. a node that reads what a sick one wrote, is no evidence.
+  const names = new Set((own.length > 0 ? own : red).map(({ cell }) => nameBy(fields, cell)));
+  const comparable = judgedBy(view)(fields);
+  const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => canTell(testCase, culprits));
+  const counted = population.filter((testCase) => takesPart(testCase, culprits));
+  const inside = tally(counted);
+  const outside = tally(population.filter((testCase) => !takesPart(testCase, culprits)));
+  // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
+  const isOutvoting = inside.failed === 0 && outside.failed > 0;
+  if (culprits.length === 0 || inside.of === 0 || isOutvoting) return { inside, outside, facts };
+  const counts = countsSentence({ inside, outside }, culprits, countedTests(view, counted, finding));
+  return { inside, outside, facts: [counts, ...facts] };
+}

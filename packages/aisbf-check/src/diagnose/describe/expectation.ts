@@ -1,0 +1,70 @@
+import { z } from 'zod';
+import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
+import { groupedBy, passed } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { destinationName } from '../../model/key.js';
+import { oncePer } from '../../model/once.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+
+/** What a request got where it failed, and what the same request got on a healthy node. */
+export interface Expectation {
+  /** A status, or `no response`. */
+  readonly result: string;
+  /** So many of the equal requests to this address got that result. */
+  readonly times: number;
+  readonly of: number;
+  readonly control: { readonly node: string; readonly status: number } | undefined;
+}
+
+const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
+
+/** Equal for the same request to another address. Each chat has a prompt of its own. */
+const shapeOf = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
+  JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
+
+/** Every HTTP request that the run sent. */
+export const sentIn = oncePer((view: RunView) => httpExchanges(view.seen.all()));
+
+const byShapeAndAddress = oncePer((view: RunView) => {
+  const shapes = [...groupedBy(sentIn(view), ({ request }) => shapeOf(request))];
+  return new Map(shapes.map(([shape, equal]) => [shape, groupedBy(equal, ({ request }) => destinationName(request.to))]));
+});
+
+const passedKeys = oncePer((view: RunView) => new Set(view.cells.filter(passed).map(({ verdict }) => verdict.evidence[0])));
+
+export const resultOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
+
+/** A success, or a rejection that a test expected. */
+export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =>
+  http !== undefined && (http.status < 300 || (http.status < 500 && passedKeys(view).has(request.key)));
+
+/** Compares an exchange with the equal ones of the run. */
+export function expectationOf(view: RunView, exchange: Exchange): Expectation {
+  const byAddress = byShapeAndAddress(view).get(shapeOf(exchange.request));
+  const here = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
+  const result = resultOf(exchange);
+  const differs = (one: Exchange): boolean => resultOf(one) !== result && isHealthy(view, one);
+  const node = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(differs))?.id;
+  const status = byAddress?.get(node ?? '')?.[0]?.http?.status;
+  return {
+    result,
+    times: here.filter((one) => resultOf(one) === result).length,
+    of: here.length,
+    control: node === undefined || status === undefined ? undefined : { node, status },
+  };
+}
+
+/**
+ * `; # 403 here, 200 on aisbf-1`. An interactive zsh knows no comments by default (INTERACTIVE_COMMENTS): without the semicolon curl would take
+ * these words for hosts, and send them the token.
+ */
+export function commentOf({ result, times, of, control }: Expectation): string {
+  const share = times === of ? '' : ` in ${times} of ${of}`;
+  return `; # ${result} here${share}${control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`}`;
+}
+
+/** The comment for a command that repeats such requests; empty where none of them failed visibly. */
+export function commentOn(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
+  const failure = sentIn(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
+  return failure === undefined ? '' : commentOf(expectationOf(view, failure));
+}

@@ -1,0 +1,115 @@
+import { sortBy } from 'es-toolkit';
+import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
+import { casesNamed, failed, failedWith } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Suspect } from '../../model/finding.js';
+import { destinationName, digest } from '../../model/key.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { takesPart } from '../facts/factors.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
+import type { Claim } from '../rule.js';
+import { curlOf } from './curl.js';
+import { commentOf, type Expectation, expectationOf, isHealthy, resultOf, sentIn } from './expectation.js';
+
+type Candidate = Expectation & { readonly exchange: Exchange };
+
+/** A loop is long enough to expect so many failures: it then shows none in 2 % of tries. */
+const EXPECTED_FAILURES = 4;
+const MAX_REPEATS = 100;
+
+/** It changes nothing, and needs no session, temporary token, client address or burst of other requests. */
+const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, http }: Exchange): boolean =>
+  effect !== 'mutates' &&
+  bearer.kind !== 'ephemeral' &&
+  jar === undefined &&
+  fromAddress === undefined &&
+  chat?.atOnce !== true &&
+  http?.status !== 429;
+
+/** Addresses under suspicion; none where the suspect is behind all of them, such as a provider. */
+function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
+  if (suspects.some(({ factor, level }) => factor === 'entry' && level === 'balancer')) return ['balancer'];
+  return suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
+}
+
+const familyOf = ({ to, method, chat, bearer }: HttpRequest): string => `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
+
+/** Where failures may come and go, one failed request promises no second failure. */
+function failsAgain(view: RunView, { exchange: { request }, result, times, of }: Candidate, { comparedWith }: Claim): boolean {
+  // A loop of chats would cost money, and may put a provider into cooldown.
+  if (times < of) return times > 1 && request.effect === 'read' && request.bodyBytes === undefined;
+  if (of > 2 || request.bodyBytes !== undefined || (comparedWith !== 'same-checks' && request.to.kind === 'node')) return true;
+  const family = sentIn(view).filter((one) => familyOf(one.request) === familyOf(request));
+  return family.length > 1 && family.every((one) => resultOf(one) === result);
+}
+
+function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
+  const addresses = suspectAddresses(culprits);
+  const own = casesNamed(view, explains).filter((testCase) => failed(testCase) && takesPart(testCase, culprits));
+  // Where a caller got in who must not, that success is the failure to show.
+  const intrusions = own.filter((testCase) => failedWith(testCase, 'let-in'));
+  const cases = intrusions.length > 0 ? intrusions : own;
+  const decisive = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
+  const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
+  const isAtSuspect = ({ request: { to } }: Exchange) =>
+    addresses.length === 0 ? to.kind === 'node' : addresses.includes(destinationName(to));
+  const isVisible = ({ exchange, control }: Candidate): boolean => {
+    const { request, http } = exchange;
+    if (intrusions.length > 0) return decisive.has(request.key) && http?.status === 200;
+    if (control !== undefined) return decisive.has(request.key) || !isHealthy(view, exchange);
+    // Many reads are meant to be rejected: without a control, only these are known to be failures.
+    const minStatus = request.chat === undefined && request.bodyBytes === undefined ? 500 : 300;
+    return decisive.has(request.key) && (http === undefined || http.status >= minStatus);
+  };
+  return httpExchanges([...keys].flatMap((key) => view.seen.get(key) ?? []))
+    .filter((one) => isRepeatable(one) && isAtSuspect(one))
+    .map((exchange) => ({ ...expectationOf(view, exchange), exchange }))
+    .filter(isVisible);
+}
+
+/** The prompt of a chat may be in the response cache by now, and differs from shard to shard. */
+function withOwnPrompt({ record }: RunView, request: HttpRequest): HttpRequest {
+  if (request.chat === undefined || request.body === undefined) return request;
+  const nonce = digest([record.started.seed, request.to], 20);
+  return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(/(?<=aisbf-check )[0-9a-f]{20}/, nonce)) };
+}
+
+/** Returns the command that sends this chat again, with its own words. */
+export const repeatChat = (view: RunView, request: HttpRequest): string | undefined =>
+  curlOf(withOwnPrompt(view, request), view.ctx.cluster);
+
+/** A read whose status is fine, and whose body was malformed each time it was repeated. */
+function malformedRead(view: RunView, { explains }: Claim): string | undefined {
+  const testCase = casesNamed(view, explains).find((one) => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of);
+  const exchange = testCase && decisiveExchange(view, testCase);
+  if (exchange?.request.effect !== 'read' || !isRepeatable(exchange)) return undefined;
+  const command = curlOf(exchange.request, view.ctx.cluster);
+  return command && `${command}; # ${resultOf(exchange)} here with a malformed body`;
+}
+
+/**
+ * The request that failed as a command, with what to expect of it. Undefined where no single request shows the failure by its status, as with a
+ * copy of the database or a slow provider. Of a store, its own words say more than a node's error.
+ */
+export function failedRequest(view: RunView, claim: Claim): string | undefined {
+  if (view.vantages !== undefined || claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting'))
+    return undefined;
+  const best = sortBy(candidatesOf(view, claim), [
+    ({ control }) => Number(control === undefined),
+    ({ exchange }) => Number(exchange.request.effect !== 'read'),
+    ({ exchange }) => Number(exchange.request.bodyBytes !== undefined),
+    ({ control }) => Number(control?.status !== 200),
+    ({ exchange }) => Number(exchange.request.bearer.kind !== 'none'),
+    ({ times, of }) => -times / of,
+    ({ exchange }) => exchange.request.chat?.providers?.length ?? 0,
+  ]).find((one) => failsAgain(view, one, claim));
+  if (best === undefined) return malformedRead(view, claim);
+  const { exchange, times, of } = best;
+  const command = curlOf(withOwnPrompt(view, exchange.request), view.ctx.cluster, {
+    statusOnly: times < of,
+    asThisTool: exchange.reading.isFromGateway,
+  });
+  if (command === undefined) return undefined;
+  const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * of) / times));
+  return `${times < of ? `for i in $(seq ${repeats}); do ${command}; done` : command}${commentOf(best)}`;
+}

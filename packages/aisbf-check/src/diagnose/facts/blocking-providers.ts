@@ -1,0 +1,84 @@
+import { isPlainObject, uniqBy } from 'es-toolkit';
+import { readResponse } from '../../contracts/reading.js';
+import { groupedBy, nodesOf, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { destinationName } from '../../model/key.js';
+import { isTimeout } from '../../model/lost-connection.js';
+import type { Observation } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
+
+/** After a node goes on, it needs at most this long for the requests that were queued. */
+export const CATCH_UP_MS = 2000;
+
+/** A side probe is sent after a second and must wait another one, so it cannot show a shorter standstill. */
+const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
+
+export type HttpObservation = Observation & { readonly question: HttpRequest };
+
+export const wasSentOverHttp = (observation: Observation): observation is HttpObservation =>
+  observation.question.kind === 'http' && observation.outcome.kind !== 'withheld';
+
+export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
+
+export const placeOf = ({ question }: HttpObservation): string => destinationName(question.to);
+
+/** True if both requests were under way at once and may have gone to the same node. */
+export function mayHaveMet(first: HttpObservation, second: HttpObservation): boolean {
+  const mayShareNode = [first, second].some(({ question }) => question.to.kind === 'balancer') || placeOf(first) === placeOf(second);
+  return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
+}
+
+/** True if a symptom that shows on these nodes is not one node's own. */
+export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
+  observations.length > 0 && unique(observations.map(placeOf)).length >= Math.min(2, nodesOf(view).length);
+
+/** A provider that was slow in every call, and during whose calls nodes served nobody. */
+export interface BlockingProvider {
+  readonly provider: string;
+  /** These chats called the provider directly and were not streamed. */
+  readonly calls: readonly HttpObservation[];
+}
+
+const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
+
+/** Only a completion or a time-out measures how long a provider takes. */
+function measuresProvider({ question, outcome }: HttpObservation): boolean {
+  if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
+  return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : readResponse(question, outcome).meaning.code === 'completed';
+}
+
+const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
+
+/** Returns the providers for which nodes were seen to stand still. A provider that only queued behind another one is not among them. */
+export function blockingProviders(view: RunView): readonly BlockingProvider[] {
+  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+  // A node also stands still while it waits for a store, and every provider looks slow then.
+  if (!sent.some(showsStandstill) || view.cells.some(({ verdict }) => verdict.code === 'store-unreachable')) return [];
+  // The response cache serves a repeated prompt, so only the first chat with each prompt reached the provider.
+  const firstChats = uniqBy(
+    sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs),
+    promptOf,
+  );
+  const all = [...groupedBy(firstChats, ({ question }) => question.factors.provider)].map(([provider, calls]) => ({ provider, calls }));
+  const slow = all.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
+  // A caller whose every request is slow waits for the lookup of its token, not for its provider.
+  const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
+  const candidates = slow.filter(
+    ({ calls }) =>
+      isOnSeveralNodes(view, calls) &&
+      calls.filter(showsStandstill).length > calls.filter(showsResponsiveNode).length &&
+      calls.some(({ question }) => quickCallers.has(question.factors.identity)),
+  );
+  const blockers = candidates.filter(({ provider, calls }) => {
+    const otherCalls = candidates.flatMap((other) => (other.provider === provider ? [] : other.calls));
+    return calls.some((call) => !otherCalls.some((other) => mayHaveMet(call, other)));
+  });
+  if (all.length === 1 || slow.length < all.length) return blockers;
+  // If no provider is ever quick, all may wait for something that they share, unless the others only queued behind a blocker.
+  const blockingCalls = blockers.flatMap(({ calls }) => calls);
+  const otherCalls = firstChats.filter((call) => !blockingCalls.includes(call));
+  const endedWithBlocker = (call: HttpObservation): boolean =>
+    blockingCalls.some((blocking) => mayHaveMet(blocking, call) && Math.abs(endMsOf(blocking) - endMsOf(call)) <= CATCH_UP_MS);
+  return otherCalls.length > 0 && otherCalls.every(endedWithBlocker) ? blockers : [];
+}

@@ -1,0 +1,57 @@
+import { readResponse } from '../../contracts/reading.js';
+import { failed, passed } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Finding, Suspect } from '../../model/finding.js';
+import type { Observation } from '../../model/observation.js';
+import type { Diagnosis } from '../diagnosis.js';
+import { withoutSpecs } from '../specs/spec-cases.js';
+
+/** True if a probe got no response, a server error, or a chat response from a provider that is no completion. */
+function isFailedProbe({ question, outcome }: Observation): boolean {
+  if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
+  if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
+  if (outcome.answer.status >= 500) return true;
+  if (question.chat === undefined) return false;
+  const { code, reachedProvider } = readResponse(question, outcome).meaning;
+  return reachedProvider && code !== 'completed';
+}
+
+function concerns({ factor, level }: Suspect, { question, outcome }: Observation): boolean {
+  const { node, identity, provider, candidates = [], entry } = question.factors;
+  if (factor === 'node') return node === level || entry === 'balancer';
+  if (factor === 'entry') return entry === 'balancer';
+  if (factor === 'provider') return provider === level || candidates.includes(level);
+  if (factor === 'identity') return identity === level;
+  return factor === 'setting' && outcome.kind === 'unanswered' && outcome.setting === level;
+}
+
+/** Any request may need a store, so an error about a store or about the whole cluster may have failed any probe. */
+const concernsAll = ({ severity, culprits }: Finding): boolean =>
+  severity !== 'warning' && culprits.some(({ factor }) => factor === 'store' || factor === 'everything');
+
+/** The test of the nodes' grants writes within a read-only transaction, and this error is its good result. */
+const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
+
+/** True if a healthy cluster fails the probe in this way. */
+function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Observation): boolean {
+  if (outcome.kind === 'unanswered') return question.kind === 'sql' && outcome.message.includes(READ_ONLY_TRANSACTION);
+  // Released nodes reload a user's configuration and then return 500 (docs/internals/aisbf 1.9).
+  return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
+}
+
+const isExpectedStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
+  ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
+
+/** Returns the failed probes that belong to no finding. */
+export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
+  if (findings.some(concernsAll)) return [];
+  const failures = [...withoutSpecs(view).seen.all()].filter(
+    (observation) => isFailedProbe(observation) && !isMeantToFail(view, observation),
+  );
+  if (failures.length === 0) return [];
+  const isReported = (testCase: JudgedCase): boolean =>
+    failed(testCase) || explained.has(testCase.id) || (passed(testCase) && isExpectedStatus(view, testCase.cell.route));
+  const reported = new Set(view.cells.filter(isReported).flatMap(({ verdict }) => verdict.evidence));
+  const suspects = findings.flatMap(({ culprits }) => culprits);
+  return failures.filter((failure) => !reported.has(failure.question.key) && !suspects.some((suspect) => concerns(suspect, failure)));
+}

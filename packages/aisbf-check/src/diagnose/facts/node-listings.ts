@@ -1,0 +1,93 @@
+import type { Contract } from '../../contracts/contract.js';
+import { emptyAutoselects, hasNoProviders, rotationPath, rotationsListedEmpty } from '../../contracts/empty-routes.js';
+import { responseView } from '../../contracts/http-response.js';
+import { rootSchema } from '../../contracts/schemas.js';
+import { directChatsOn, failedWith, nodesOf, passed } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import { exchangesWith } from './gateway-responses.js';
+
+/** A global provider, rotation or autoselect. Each node has these in its own files. */
+export interface ConfigItem {
+  readonly kind: 'provider' | 'rotation' | 'autoselect';
+  readonly id: string;
+}
+
+/** Holds the configuration that one node listed. A listing that it did not serve is empty here. */
+export interface NodeListings {
+  readonly node: string;
+  /** The ids on its public page. Undefined if it did not serve the page. */
+  readonly ids: Readonly<Record<ConfigItem['kind'], readonly string[]>> | undefined;
+  readonly rotations: ReturnType<Contract['rotationsOf']>;
+  readonly autoselects: ReturnType<Contract['autoselectsOf']>;
+  /** Whether a rotation or autoselect has no member to serve a chat, by {@link itemName}. Undefined if the run does not show that. */
+  readonly isEmpty: ReadonlyMap<string, boolean | undefined>;
+}
+
+export const itemName = ({ kind, id }: ConfigItem): string => `${kind} ${id}`;
+
+/** The declared routes that call a global provider, rotation or autoselect, each with that item. */
+export const declaredItems = ({ ctx: { cluster, contract } }: RunView): readonly { readonly route: string; readonly item: ConfigItem }[] =>
+  cluster.routes.flatMap((route) => {
+    const model = contract.parseModel(route.model);
+    if (model?.kind !== 'provider' && model?.kind !== 'rotation' && model?.kind !== 'autoselect') return [];
+    return { route: route.id, item: { kind: model.kind, id: model.id } };
+  });
+
+/** Returns the body of the node's first successful response at that path. */
+export function jsonFrom(view: RunView, node: string, path: string): unknown {
+  const exchange = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
+  return exchange === undefined ? undefined : responseView(exchange.http).json;
+}
+
+/** Decides for a rotation that is listed without a model. If its configuration was not read, its chats decide. */
+function isEmptyRotation(view: RunView, node: string, rotation: string): boolean | undefined {
+  const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
+  if (byConfiguration !== undefined) return byConfiguration;
+  const routes = declaredItems(view).flatMap(({ route, item }) => (item.kind === 'rotation' && item.id === rotation ? route : []));
+  const chats = directChatsOn(view, node).filter((chat) => routes.includes(chat.cell.route ?? ''));
+  if (chats.some(passed)) return false;
+  return chats.some((chat) => failedWith(chat, 'all-providers-failed')) ? true : undefined;
+}
+
+function listingsOfNode(view: RunView, node: string): NodeListings {
+  const { contract } = view.ctx;
+  const root = rootSchema.safeParse(jsonFrom(view, node, contract.endpoints.root.path)).data;
+  const rotationsJson = jsonFrom(view, node, contract.endpoints.rotations.path);
+  const rotations = contract.rotationsOf(rotationsJson);
+  const autoselects = contract.autoselectsOf(jsonFrom(view, node, contract.endpoints.autoselects.path));
+  const listedEmpty = new Map(rotationsListedEmpty(rotations).map((id) => [id, isEmptyRotation(view, node, id)]));
+  const surelyEmpty = emptyAutoselects(
+    autoselects,
+    [...listedEmpty.keys()].filter((id) => listedEmpty.get(id) === true),
+  );
+  const possiblyEmpty = emptyAutoselects(
+    autoselects,
+    [...listedEmpty.keys()].filter((id) => listedEmpty.get(id) !== false),
+  );
+  const isEmpty = new Map<string, boolean | undefined>();
+  for (const id of rotations.keys()) isEmpty.set(itemName({ kind: 'rotation', id }), listedEmpty.has(id) ? listedEmpty.get(id) : false);
+  for (const id of autoselects.keys()) {
+    const isUndecided = possiblyEmpty.includes(id) || rotationsJson === undefined;
+    isEmpty.set(itemName({ kind: 'autoselect', id }), surelyEmpty.includes(id) || (isUndecided ? undefined : false));
+  }
+  return {
+    node,
+    ids: root && { provider: root.providers, rotation: root.rotations, autoselect: root.autoselect },
+    rotations,
+    autoselects,
+    isEmpty,
+  };
+}
+
+/** The listings of every node of the run. */
+export const nodeListings = oncePer((view: RunView): readonly NodeListings[] => nodesOf(view).map((node) => listingsOfNode(view, node)));
+
+/** Returns the state of an item on a node. `listed` means that the node names it, but did not show its members. */
+export function stateOn(listings: NodeListings, item: ConfigItem): 'usable' | 'listed' | 'empty' | 'missing' | 'unknown' {
+  const isEmpty = listings.isEmpty.get(itemName(item));
+  if (isEmpty !== undefined) return isEmpty ? 'empty' : 'usable';
+  if (listings.ids === undefined) return 'unknown';
+  if (!listings.ids[item.kind].includes(item.id)) return 'missing';
+  return item.kind === 'provider' ? 'usable' : 'listed';
+}

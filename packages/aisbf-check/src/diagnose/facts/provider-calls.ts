@@ -1,0 +1,56 @@
+import { isPlainObject } from 'es-toolkit';
+import type { Exchange, Responded } from '../../contracts/exchange.js';
+import { groupedBy, nodesOf, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import { exchangesWith } from './gateway-responses.js';
+import { sickNodes } from './node-states.js';
+
+/** A stream may also break on its way from the node, so it counts only where it quotes the provider's status. */
+function isDirectCall(call: Responded): boolean {
+  const { chat } = call.request;
+  return chat?.kind === 'direct' && (chat.stream === undefined || providerStatusOf(call) > 0);
+}
+
+const callsByProvider = oncePer((view: RunView) =>
+  groupedBy(
+    nodesOf(view).flatMap((node) => (sickNodes(view).has(node) ? [] : exchangesWith(view, node))),
+    (call) => (isDirectCall(call) ? call.request.factors.provider : undefined),
+  ),
+);
+
+/** Every direct chat over a provider that a node responded to, from any check. */
+export const callsTo = (view: RunView, provider: string): readonly Responded[] => callsByProvider(view).get(provider) ?? [];
+
+export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
+
+/** Those for which the provider was called in vain. */
+export const failedCallsTo = (view: RunView, provider: string): readonly Responded[] =>
+  callsTo(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
+
+/** How the clients in a node quote a provider's status: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
+const STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
+
+export const providerStatusOf = ({ reading }: Exchange): number => Number(STATUS.exec(reading.meaning.detail)?.[1] ?? 0);
+
+/** Causes that no waiting ends, by the provider's own status or words. */
+const CAUSES = [
+  { id: 'quota', status: 402, words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance/i },
+  { id: 'model', status: 404, words: /model_not_found|model\b.{0,80}\b(not found|does not exist|decommissioned|deprecated|retired)/i },
+  { id: 'key', status: 401, words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key/i },
+  {
+    id: 'forbidden',
+    status: 403,
+    words: /unsupported_country|location is not supported|(account|organization).{0,20}(deactivated|suspended|disabled)/i,
+  },
+] as const;
+
+/** What all of these failures say; undefined where they name no cause. */
+export const causeIn = (failures: readonly Exchange[]): (typeof CAUSES)[number]['id'] | undefined =>
+  CAUSES.find(
+    ({ status, words }) =>
+      failures.length > 0 && failures.every((one) => providerStatusOf(one) === status || words.test(one.reading.words)),
+  )?.id;
+
+export const modelsOf = (calls: readonly Responded[]): readonly string[] =>
+  unique(calls.flatMap(({ request: { body } }) => (isPlainObject(body) ? String(body['model']) : [])));

@@ -1,0 +1,57 @@
+import type { Member } from '../../contracts/contract.js';
+import { responseView } from '../../contracts/http-response.js';
+import { directChats, failed, failedWith, providersOf, text, texts } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+
+/** Rotations as the nodes themselves list them, over all nodes that did; one entry for each node that lists one. */
+function listed(view: RunView): readonly (readonly Member[])[] {
+  const path = view.ctx.contract.endpoints.rotations.path;
+  return [...view.seen.all()].flatMap(({ question: request, outcome }) => {
+    if (request.kind !== 'http' || request.to.kind !== 'node' || request.path !== path) return [];
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http' || outcome.answer.status !== 200) return [];
+    const { json } = responseView(outcome.answer);
+    return json === undefined ? [] : [...view.ctx.contract.rotationsOf(json).values()];
+  });
+}
+
+/** Without listings: the candidates of the rotation cells. */
+const fromCases = (view: RunView): readonly (readonly string[])[] =>
+  directChats(view)
+    .filter((cell) => text(cell, 'kind') === 'rotation' || text(cell, 'kind') === 'autoselect')
+    .map((cell) => cell.factors.candidates ?? texts(cell, 'candidates'));
+
+/** Declared routes that name a provider itself: no rotation can stand in for it there. */
+export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
+  cluster.routes.flatMap(({ id, model }) => {
+    const named = contract.parseModel(model);
+    return (named?.kind === 'provider' || named?.kind === 'user-provider') && named.id === provider ? id : [];
+  });
+
+function respondersOf(testCase: JudgedCase): readonly string[] {
+  const responders = texts(testCase, 'responders');
+  return responders.length > 0 ? responders : providersOf(testCase);
+}
+
+/** Whether every declared route that may reach a provider has another one that is not broken, and none was seen to fail. */
+export const routesGoOn = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
+  routesNaming(view, provider).length === 0 &&
+  directChats(view)
+    .filter((cell) => providersOf(cell).includes(provider))
+    .every((cell) => !failed(cell) && respondersOf(cell).some((other) => other !== provider && !broken.has(other)));
+
+/**
+ * Whether routes go on without a provider: some rotation holds it, every rotation that does keeps another member that works, and no
+ * rotation over it was seen to fail.
+ */
+export function isCovered(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
+  const known = listed(view).map((members) => members.map((member) => member.provider));
+  const rotations = (known.length > 0 ? known : fromCases(view)).filter((providers) => providers.includes(provider));
+  const spare = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
+  const failing = directChats(view).some((cell) => {
+    const kind = text(cell, 'kind');
+    if (kind !== 'rotation' && kind !== 'autoselect') return false;
+    const candidates = cell.factors.candidates ?? texts(cell, 'candidates');
+    return candidates.includes(provider) && failedWith(cell, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
+  });
+  return rotations.length > 0 && rotations.every(spare) && !failing;
+}

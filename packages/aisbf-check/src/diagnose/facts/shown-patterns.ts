@@ -1,0 +1,70 @@
+import { maxBy } from 'es-toolkit';
+import { casesNamed, failed, failedWith, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Suspect } from '../../model/finding.js';
+import { oncePer } from '../../model/once.js';
+import type { Component } from '../../model/path.js';
+import { PATTERN_NAMES, type PatternName } from '../../model/pattern-name.js';
+import { failurePatternOf } from '../../patterns/failure-pattern.js';
+import { failuresIn } from '../../patterns/sample.js';
+import { type Series, seriesOf } from '../../patterns/series.js';
+import type { Claim } from '../rule.js';
+
+const known = new WeakMap<RunView['seen'], readonly Series[]>();
+
+/** The exchanges of a run by component and link. Narrowed views share them. */
+export function seriesIn({ seen, ctx }: RunView): readonly Series[] {
+  const series = known.get(seen) ?? seriesOf([...seen.all()], ctx.cluster);
+  known.set(seen, series);
+  return series;
+}
+
+export const seriesAt = (view: RunView, kind: Component['kind'], id: string | undefined): Series | undefined =>
+  seriesIn(view).find(({ site }) => site.length === 1 && site[0].kind === kind && site[0].id === id);
+
+export const shownBy = oncePer(({ samples }: Series) => failurePatternOf(samples));
+
+const failedKeys = oncePer(({ samples }: Series) => new Set(failuresIn(samples).map(({ key }) => key)));
+
+export const restsOn = ({ verdict }: JudgedCase, series: Series): boolean => verdict.evidence.some((key) => failedKeys(series).has(key));
+
+const FACTORS = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
+
+/** Of a link to a store only the node: the store serves the others. */
+export const suspectsAt = ({ site }: Series): readonly Suspect[] =>
+  site.flatMap(({ kind, id }, at) => (at > 0 && kind === 'store' ? [] : { factor: FACTORS[kind], level: id }));
+
+export const isNamedBy = ({ finding: { culprits } }: Claim, series: Series): boolean =>
+  suspectsAt(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
+
+/** What a check concluded from times or contents, which no failed exchange shows. */
+function concludedBy(testCase: JudgedCase): PatternName | undefined {
+  if (text(testCase, 'pattern') === 'size') return 'by-size';
+  if (text(testCase, 'pattern') === 'workers' && text(testCase, 'differsIn') !== 'errors') return 'by-worker';
+  const named = text(testCase, 'delay') ?? text(testCase, 'failurePattern');
+  return PATTERN_NAMES.find((name) => name === named) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
+}
+
+const TIMELESS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
+
+/** The claim with the pattern in which its suspects fail, whoever made the claim. */
+export function withPattern(view: RunView, claim: Claim): Claim {
+  const { finding } = claim;
+  const cases = casesNamed(view, claim.explains);
+  const own = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
+  const concluded = own.flatMap((testCase) => concludedBy(testCase) ?? []);
+  if (concluded[0] !== undefined && 2 * concluded.length >= own.length) return { ...claim, finding: { ...finding, pattern: concluded[0] } };
+  const isShared = finding.culprits.every(({ factor }) => factor === 'everything');
+  const met = seriesIn(view).filter(
+    (one) => (isShared ? one.site.at(-1)?.kind === 'node' : isNamedBy(claim, one)) && cases.some((testCase) => restsOn(testCase, one)),
+  );
+  const series = met.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(met, (one) => failedKeys(one).size);
+  const shown = series && shownBy(series);
+  if (series === undefined || shown === undefined) return claim;
+  // The parts of a merged run have clocks of their own, so it shows no order in time.
+  const pattern = view.record.merged === undefined || TIMELESS.includes(shown.pattern) ? shown.pattern : 'some';
+  const [where, failures] = [series.site.map(({ id }) => id).join(' and '), failuresIn(series.samples).length];
+  const fact = `${failures} of ${series.samples.length} requests over ${where} failed: ${shown.detail}`;
+  const saysMore = pattern === shown.pattern && pattern !== 'always' && failures > 2;
+  return { ...claim, finding: { ...finding, facts: saysMore ? [...finding.facts, fact] : finding.facts, pattern } };
+}

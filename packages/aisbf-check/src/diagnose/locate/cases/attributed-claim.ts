@@ -1,0 +1,134 @@
+import { uniqBy } from 'es-toolkit';
+import { failed, unique } from '../../../judge/result-queries.js';
+import type { RunView } from '../../../judge/run-view.js';
+import type { FactorName, Suspect } from '../../../model/finding.js';
+import { whereOf } from '../../describe/counts-sentence.js';
+import { errorsInTheirWords } from '../../describe/in-their-words.js';
+import type { NamedFinding } from '../../describe/named-finding.js';
+import { briefly } from '../../describe/suspect-names.js';
+import { countedFactors } from '../../facts/factors.js';
+import { makeClaim } from '../../make-claim.js';
+import type { Claim } from '../../rule.js';
+import type { Attribution } from './attribution.js';
+import { mayBeChance } from './observations.js';
+
+const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
+
+/** Several of one factor are a group that fails alike. */
+function inWords(suspects: readonly Suspect[]): string {
+  const parts = factorsOf(suspects).map((factor) => {
+    const levels = suspects.filter((suspect) => suspect.factor === factor).map(({ level }) => level);
+    return factor === 'entry' ? briefly(levels) : `${factor}${levels.length > 1 ? 's' : ''} ${briefly(levels)}`;
+  });
+  return parts.join(' with ');
+}
+
+/** The page of a pair speaks of nodes where nothing else is said. */
+const PAIR_VARIANTS = {
+  node: undefined,
+  identity: 'identity',
+  route: 'route',
+  provider: 'provider',
+  entry: undefined,
+  vantage: 'vantage',
+} as const;
+const TIED_PAIR_VARIANTS = {
+  node: 'tied',
+  identity: 'identity-tied',
+  route: 'route-tied',
+  provider: 'provider-tied',
+  entry: 'tied',
+  vantage: 'vantage-tied',
+} as const;
+
+/** What separates a pair from its rival: keep the half that both have, and change the other. */
+function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
+  const factor = factorsOf(pair).findLast((one) => !factorsOf(rival).includes(one)) ?? pair.at(-1)?.factor ?? '';
+  const half = (isChanged: boolean): string => inWords(pair.filter((one) => (one.factor === factor) === isChanged));
+  return { factor, kept: half(false), changed: half(true) };
+}
+
+/** Suspects of one factor or of two, and the rivals that explain the same failures. */
+function correlated({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
+  const isPair = factorsOf(culprits).length > 1;
+  const pair = whereOf(culprits);
+  const [first] = rivals;
+  if (first === undefined)
+    return isPair
+      ? { id: 'failures-correlate-with-pair', variant: PAIR_VARIANTS[factor], values: { pair } }
+      : { id: `failures-correlate-with-${factor}`, variant: undefined };
+  const rival = inWords(first);
+  return isPair
+    ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, first) } }
+    : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: rivals.map(inWords).join(', or ') } };
+}
+
+function correlatedWithStore({ level }: Suspect, { rivals }: Attribution): NamedFinding {
+  const id = 'failures-correlate-with-store';
+  const isRedis = level === 'redis';
+  if (rivals.length === 0) return { id, variant: isRedis ? 'redis' : undefined };
+  return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: rivals.map(inWords).join(', or ') } };
+}
+
+/** A title has room for three. */
+const someOf = (checks: readonly string[]): string =>
+  checks.length <= 3 ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
+
+function findingOf(attribution: Attribution): NamedFinding {
+  const checks = someOf(unique(attribution.cells.map((testCase) => testCase.cell.check)));
+  if (attribution.kind === 'everything') return { id: 'everything-fails', values: { checks } };
+  const [first] = attribution.culprits;
+  if (first?.factor === 'store') return correlatedWithStore(first, attribution);
+  const factor = countedFactors.find((one) => one === first?.factor);
+  if (factor !== undefined) return correlated(attribution, factor);
+  const count = attribution.cells.length;
+  return count === 1
+    ? { id: 'unattributed', variant: 'one-failure', values: { checks } }
+    : { id: 'unattributed', values: { checks, count } };
+}
+
+const codesOf = (attribution: Attribution): string => {
+  const codes = unique(attribution.cells.map((testCase) => testCase.verdict.code));
+  return codes.map((code) => `${attribution.cells.filter((testCase) => testCase.verdict.code === code).length} x ${code}`).join(', ');
+};
+
+/** What checks concluded, in their own sentences: the first for each code. */
+function conclusionsOf({ cells }: Attribution): readonly string[] {
+  const concluded = cells.filter((testCase) => failed(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
+  return uniqBy(concluded, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
+}
+
+function repeatsOf({ cells }: Attribution): readonly string[] {
+  const repeated = cells.flatMap(({ attempts }) => attempts ?? []);
+  if (repeated.length === 0) return [];
+  const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
+  return [
+    `Repeated to find the cause: ${sum(repeated.map(({ failed }) => failed))} of ${sum(repeated.map(({ of }) => of))} attempts failed`,
+  ];
+}
+
+const doubtsOf = ({ doubtful }: Attribution): readonly string[] =>
+  doubtful.length === 0 ? [] : [`possibly affected too: ${doubtful.map(({ level }) => level).join(', ')}`];
+
+const RULE = 'attribution';
+
+/** Whether a claim comes from the attribution. No rule makes findings like these. */
+export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
+
+/** States an attribution as a claim, so that it is counted, waived and reported like a rule's. */
+export const attributedClaim = (view: RunView, attribution: Attribution): Claim =>
+  makeClaim(RULE, {
+    finding: findingOf(attribution),
+    suspects: attribution.culprits,
+    facts: [
+      codesOf(attribution),
+      ...conclusionsOf(attribution),
+      ...errorsInTheirWords(view, attribution.cells),
+      ...repeatsOf(attribution),
+      ...doubtsOf(attribution),
+    ],
+    explains: attribution.cells,
+    comparedWith: 'same-checks',
+    attribution: attribution.kind,
+    rivals: attribution.rivals,
+  });

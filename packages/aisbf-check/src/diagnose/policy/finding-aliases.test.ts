@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { diagnosed } from '../../../testing/stored/diagnosed.js';
+import { withCluster } from '../../../testing/stored/given-results.js';
+import { stored } from '../../../testing/stored/records.js';
+import { diagnoseFully } from '../diagnose.js';
+import { catalogue } from '../findings/catalogue.js';
+import { currentFindingId } from './finding-aliases.js';
+
+const findingIds = Object.keys(catalogue);
+const FORMER = ['nobody-needs-a-token', 'node-waits', 'node-errors', 'nothing-answers', 'provider-garbles', 'failures-follow-pair'];
+
+it.each(FORMER)('%s, as it was once called, is a finding of today', (id) => {
+  expect(findingIds).not.toContain(id);
+  expect(findingIds).toContain(currentFindingId(id));
+});
+
+it('an id of today is its own', () => {
+  expect(findingIds.map(currentFindingId)).toEqual(findingIds);
+});
+
+it('a waiver by a former id still waives', () => {
+  const waiver = { finding: 'node-errors', culprits: ['lokilozo'], reason: 'known', expires: '2026-12-31' };
+  const { findings } = diagnoseFully(
+    withCluster(diagnosed(stored('node-errors@aisbf-1')).view, { waivers: [waiver] }),
+    new Date('2026-05-05T12:00:00Z'),
+  );
+  expect(findings.map(({ id, waived }) => [id, waived?.reason])).toEqual([['node-completions-fail', 'known']]);
+});

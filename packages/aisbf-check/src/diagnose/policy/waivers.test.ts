@@ -1,0 +1,70 @@
+import { describe, expect, it } from 'vitest';
+import { diagnosed } from '../../../testing/stored/diagnosed.js';
+import { withCluster } from '../../../testing/stored/given-results.js';
+import { healthy, stored } from '../../../testing/stored/records.js';
+import type { Waiver } from '../../cluster-file/cluster.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
+import type { RunRecord } from '../../record/events.js';
+import { diagnoseFully } from '../diagnose.js';
+
+const now = new Date('2026-05-05T23:59:00Z');
+const waiver = (more: Partial<Waiver>): Waiver => ({
+  finding: 'node-unreachable',
+  culprits: ['guwebalo'],
+  reason: 'in repair',
+  link: 'https://tickets.test/1',
+  expires: '2026-05-05',
+  ...more,
+});
+const findingsWith = (waivers: readonly Waiver[], record = stored('node-down@aisbf-2')) =>
+  diagnoseFully(withCluster(diagnosed(record).view, { waivers }), now).findings;
+const brief = (waivers: readonly Waiver[], record?: RunRecord) =>
+  findingsWith(waivers, record).map(({ id, waived }) => ({ id, waived: waived !== null }));
+
+const down = { id: 'node-unreachable' };
+const expired = { id: 'waiver-expired', waived: false };
+const unused = { id: 'waiver-unused', waived: false };
+
+describe('a waiver', () => {
+  it('holds through its last day, and the finding stays listed', () => {
+    const [finding] = findingsWith([waiver({})]);
+    expect(finding?.waived).toEqual({ reason: 'in repair', link: 'https://tickets.test/1', expires: '2026-05-05', daysLeft: 0 });
+    const [longer] = findingsWith([waiver({ expires: '2026-06-01' })]);
+    expect(longer?.waived?.daysLeft).toBe(27);
+  });
+
+  it('may name culprits with their factor', () => {
+    expect(brief([waiver({ culprits: ['node:guwebalo'] })])).toEqual([{ ...down, waived: true }]);
+  });
+
+  it('waives nothing when it is expired, and that is a finding', () => {
+    const found = brief([waiver({ expires: '2026-05-04' })]);
+    expect(found).toEqual(expect.arrayContaining([{ ...down, waived: false }, expired]));
+    expect(found).toHaveLength(2);
+  });
+
+  it('is told from others when it is expired', () => {
+    const late = ['guwebalo', 'xilokimu'].map((node) => waiver({ culprits: [node], expires: '2026-05-04' }));
+    const found = findingsWith(late).filter(({ id }) => id === expired.id);
+    expect(found.map(fingerprintOf)).toEqual(['waiver-expired: node-unreachable guwebalo', 'waiver-expired: node-unreachable xilokimu']);
+  });
+
+  it('that matches nothing is a finding', () => {
+    expect(brief([waiver({})], healthy())).toEqual([unused]);
+    expect(brief([waiver({ culprits: ['lokiguha'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
+    expect(brief([waiver({ culprits: ['identity:guwebalo'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
+  });
+
+  it('must name all culprits', () => {
+    const record = stored('balancer-misses-node@aisbf-3');
+    const part = waiver({ finding: 'balancer-misses-node', culprits: ['balancer'] });
+    expect(brief([part], record).map(({ id, waived }) => [id, waived])).toEqual(
+      expect.arrayContaining([
+        ['balancer-misses-node', false],
+        ['waiver-unused', false],
+      ]),
+    );
+    const whole = waiver({ finding: 'balancer-misses-node', culprits: ['entry:balancer', 'xilokimu'] });
+    expect(brief([whole], record).map(({ id, waived }) => [id, waived])).toEqual([['balancer-misses-node', true]]);
+  });
+});

@@ -1,0 +1,36 @@
+import { isAuthenticationOff } from '../../checks/core/choices.js';
+import { DECLARATIONS } from '../../checks/core/declare.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding, Suspect } from '../../model/finding.js';
+import { isNarrowed } from '../../record/gaps.js';
+import { describeFinding } from '../describe/describe-finding.js';
+
+/**
+ * What has to be declared before a clean result says anything: without a user identity nothing asks a node for something that is only in its
+ * database, so a node on a file of its own looks like all others. A run that was narrowed on purpose does not say so.
+ */
+export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
+  // A cluster without authentication has no user to declare; its report lists the database as not tested.
+  if (isNarrowed(record.started) || isAuthenticationOff(cluster)) return [];
+  if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
+  const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];
+  return [
+    {
+      ...describeFinding({ id: 'coverage-too-small', values: { example: DECLARATIONS.user.example } }, suspects),
+      culprits: suspects,
+      evidence: {
+        inside: { failed: 0, of: 0 },
+        outside: { failed: 0, of: 0 },
+        facts: [
+          'nodes serve health, models and routes to a global token without the database',
+          'a node that fell back to its own SQLite file passes all of them',
+        ],
+      },
+      next: 'aisbf-check init --force',
+      checks: [],
+      attribution: 'attributed',
+      rivals: [],
+      waived: null,
+    },
+  ];
+}

@@ -1,0 +1,40 @@
+import { didNotPass, failed, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import type { Shard } from '../../record/events.js';
+import { describeFinding } from '../describe/describe-finding.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import type { Cause, Diagnosis } from '../diagnosis.js';
+
+const findingFor = ({ index, of }: Shard, count: number): NamedFinding => {
+  const values = { shard: `${index} of ${of}` };
+  return count === 1
+    ? { id: 'shard-fails', variant: 'one-failure', values }
+    : { id: 'shard-fails', variant: undefined, values: { ...values, count } };
+};
+
+/**
+ * What one shard of a run can say: that something in it fails. Whether a node, a provider or everything is the cause shows in comparison with the test
+ * cases of the other shards.
+ */
+export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
+  const red = view.cells.filter(failed);
+  if (red.length === 0) return { findings: [], explained: new Set(), causes: [] };
+  const codes = unique(red.map(({ verdict }) => verdict.code));
+  const finding: Finding = {
+    ...describeFinding(findingFor(shard, red.length), []),
+    culprits: [],
+    evidence: {
+      inside: { failed: red.length, of: view.cells.length },
+      outside: { failed: 0, of: 0 },
+      facts: [codes.map((code) => `${red.filter(({ verdict }) => verdict.code === code).length} x ${code}`).join(', ')],
+    },
+    next: 'aisbf-check merge RECORD...',
+    checks: unique(red.map(({ cell }) => cell.check)),
+    attribution: 'unattributed',
+    rivals: [],
+    waived: null,
+  };
+  const cells = view.cells.filter(didNotPass).map(({ id }) => id);
+  return { findings: [finding], explained: new Set(cells), causes: [{ finding, cells }] };
+}

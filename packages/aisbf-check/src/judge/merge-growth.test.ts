@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { viewOf } from '../../testing/report/a-view.js';
+import { pass } from '../checks/core/results.js';
+import { caseId } from '../model/case-id.js';
+import type { Observation } from '../model/observation.js';
+import type { RunRecord } from '../record/events.js';
+import { mergeRecords } from '../record/merge-records.js';
+import { mergedView } from './merged-view.js';
+import type { JudgedCase, RunView } from './run-view.js';
+
+const SHARDS = 20;
+const ROUTES = 20;
+
+/** How often a test case or a response was looked at. */
+interface Looked {
+  times: number;
+}
+
+/** The part of a run over so many nodes that one shard has: every twentieth route, and a listing of each node that all shards read. */
+function shardView(nodes: number, index: number, looked: Looked): RunView {
+  const base = viewOf([]);
+  const observations = Array.from({ length: nodes }, (_, node): Observation => {
+    const question = {
+      kind: 'http',
+      key: `GET /api/models n${node}`,
+      effect: 'read',
+      factors: {},
+      to: { kind: 'node', id: `n${node}` },
+      bearer: { kind: 'none' },
+      method: 'GET',
+      path: '/api/models',
+    } as const;
+    const answer = { kind: 'http', status: 200, headers: {}, body: `said to shard ${index}`, truncated: false, headersMs: index } as const;
+    const own = { question, attempt: 1, round: 1, at: base.record.started.at, atMs: 0, durationMs: 1 };
+    return {
+      ...own,
+      get outcome() {
+        looked.times += 1;
+        return { kind: 'answered' as const, answer };
+      },
+    };
+  });
+  const cells = Array.from({ length: nodes }, (_, node): JudgedCase => {
+    const testCase = { check: 'route-matrix', node: `n${node}`, identity: 'ann', route: `r${index}`, entry: 'direct' as const };
+    const verdict = { ...pass('the chat completed', []), evidence: [`GET /api/models n${node}`] };
+    return {
+      id: caseId(testCase),
+      factors: {},
+      verdict,
+      get cell() {
+        looked.times += 1;
+        return testCase;
+      },
+    };
+  });
+  const places = Array.from({ length: nodes }, (_, node) => node * ROUTES + index - 1);
+  const record: RunRecord = {
+    ...base.record,
+    started: { ...base.record.started, shard: { index, of: SHARDS, run: 's' } },
+    planned: {
+      type: 'planned',
+      cells: cells.map(({ cell }) => cell),
+      notApplicable: [],
+      worstCase: { requests: 1, completions: 0 },
+      share: { places, of: nodes * ROUTES },
+    },
+    observations,
+  };
+  const byKey = new Map(observations.map((one) => [one.question.key, one]));
+  return { ...base, record, cells, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
+}
+
+test('twice the nodes take no more than twice the work to merge 20 shards, and all keep their order and evidence', () => {
+  const work = (nodes: number): number => {
+    const looked: Looked = { times: 0 };
+    const views = Array.from({ length: SHARDS }, (_, at) => shardView(nodes, at + 1, looked));
+    looked.times = 0;
+    const record = mergeRecords(views.map((view) => view.record));
+    if (record.merged === undefined) throw new Error('not merged');
+    const { cells, seen } = mergedView(record, record.merged, views);
+    const { times } = looked;
+    expect(cells.slice(0, ROUTES).map(({ cell }) => `${cell.node} ${cell.route}`)).toEqual(
+      Array.from({ length: ROUTES }, (_, at) => `n0 r${at + 1}`),
+    );
+    // Each shard was told something else at the same place.
+    const said = cells.slice(0, ROUTES).map(({ verdict }) => JSON.stringify(seen.get(verdict.evidence[0] ?? '')?.outcome));
+    expect(said.map((text) => /said to shard (\d+)/.exec(text)?.[1])).toEqual(Array.from({ length: ROUTES }, (_, at) => String(at + 1)));
+    return times;
+  };
+  const [once, twice] = [work(50), work(100)];
+  expect(once).toBeGreaterThan(0);
+  expect(twice).toBeLessThanOrEqual(once * 2.1);
+});

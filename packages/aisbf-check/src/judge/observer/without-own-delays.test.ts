@@ -1,0 +1,213 @@
+import { expect, test } from 'vitest';
+import type { Observation, Outcome } from '../../model/observation.js';
+import type { ObserverHealth } from '../../model/observer-health.js';
+import { seenOf } from '../judge.js';
+import type { JudgedCase } from '../run-view.js';
+import { withoutOwnDelays } from './without-own-delays.js';
+
+const busy: ObserverHealth = {
+  loopDelayMs: { p50: 1, p99: 100, max: 1200 },
+  cores: 2,
+  ownFailures: 0,
+  lostConnections: 1,
+  starved: [[0, 60_000]],
+};
+
+/** One request to a node, ten of which are sent at the same moment. */
+interface Sent {
+  readonly node: string;
+  readonly provider?: string;
+  readonly code?: string;
+  readonly errorClass?: string;
+  /** True: on a connection of its own. */
+  readonly fresh?: true;
+  /** Default: 900. */
+  readonly durationMs?: number;
+}
+
+const results = (sent: readonly Sent[], observer: ObserverHealth | undefined): readonly string[] => {
+  const lost: Outcome = { kind: 'unanswered', class: 'reset', message: '' };
+  const ok: Outcome = { kind: 'answered', answer: { kind: 'http', status: 200, headers: {}, body: '', truncated: false, headersMs: 1 } };
+  const observations = sent.map(
+    ({ node, code = 'ok', fresh, durationMs = 900 }, index): Observation => ({
+      question: {
+        kind: 'http',
+        key: `q${index}`,
+        effect: 'read',
+        factors: { node },
+        to: { kind: 'node', id: node },
+        bearer: { kind: 'none' },
+        method: 'GET',
+        path: '/',
+        ...(fresh === undefined ? {} : { fresh }),
+      },
+      outcome: code === 'ok' ? ok : lost,
+      attempt: 1,
+      round: 1,
+      at: '',
+      atMs: 1000 * Math.floor(index / 10),
+      durationMs,
+    }),
+  );
+  const cases = sent.map(({ node, provider, code = 'ok', errorClass = 'reset' }, index): JudgedCase => {
+    const cell = { check: 'node-health', node, part: String(index) };
+    const result = {
+      status: code === 'ok' ? 'pass' : 'fail',
+      code,
+      reason: '',
+      evidence: [`q${index}`],
+      data: { class: errorClass },
+    } as const;
+    const factors = { node, ...(provider === undefined ? {} : { provider }) };
+    return { id: String(index), cell, factors, verdict: { ...result, code: code === 'ok' ? 'ok' : 'no-answer' } };
+  });
+  const judged = withoutOwnDelays(cases, seenOf(observations), observer);
+  return judged.filter(({ verdict }) => verdict.status !== 'pass').map(({ verdict }) => verdict.code);
+};
+
+const healthy = Array.from({ length: 100 }, (_, index): Sent => ({ node: `n${index % 3}` }));
+const lostAt = (...places: readonly number[]): readonly Sent[] =>
+  healthy.map((sent, index) => (places.includes(index) ? { ...sent, code: 'no-answer' } : sent));
+
+test('a busy machine blames nobody for dropped connections', () => {
+  expect(results(lostAt(3, 33), busy)).toEqual(['observer-failed', 'observer-failed']);
+});
+
+test('a single pause hits many at once: still nobody', () => {
+  expect(results(lostAt(0, 3, 6, 9), busy)).toEqual(Array(4).fill('observer-failed'));
+});
+
+test('a machine with time to spare is sure of what it saw', () => {
+  expect(results(lostAt(3), { ...busy, starved: [] })).toEqual(['no-answer']);
+  expect(results(lostAt(3), undefined)).toEqual(['no-answer']);
+});
+
+test('how fast MySQL responds is no matter of a busy machine', () => {
+  const verdict = { status: 'fail', code: 'slow', reason: '', evidence: [], data: { ms: 600 } } as const;
+  const testCase: JudgedCase = { id: 's', cell: { check: 'database-state', part: 'speed' }, factors: {}, verdict };
+  const statusOn = (observer: ObserverHealth) => withoutOwnDelays([testCase], seenOf([]), observer)[0]?.verdict.status;
+  expect(statusOn(busy)).toBe('not-applicable');
+  expect(statusOn({ ...busy, starved: [] })).toBe('fail');
+  expect(statusOn({ ...busy, starved: [], waitingShare: 0.2 })).toBe('fail');
+  expect(statusOn({ ...busy, starved: [], waitingShare: 0.5 })).toBe('not-applicable');
+});
+
+test('a database for which every look-up waited is slow by itself', () => {
+  const statusWith = (lookUpMs: number) => {
+    const verdict = { status: 'fail', code: 'slow', reason: '', evidence: [], data: { ms: 417, lookUpMs } } as const;
+    const testCase: JudgedCase = { id: 's', cell: { check: 'database-state', part: 'speed' }, factors: {}, verdict };
+    return withoutOwnDelays([testCase], seenOf([]), { ...busy, starved: [], waitingShare: 0.2 })[0]?.verdict.status;
+  };
+  expect([statusWith(418), statusWith(240)]).toEqual(['fail', 'not-applicable']);
+});
+
+test('half a second without a processor does not delay a response by six seconds', () => {
+  const late = healthy.map((sent, index): Sent => (index === 3 ? { ...sent, code: 'no-answer', durationMs: 6000 } : sent));
+  expect(results(late, { ...busy, starved: [[1000, 1500]] })).toEqual(['no-answer']);
+  expect(results(late, { ...busy, starved: [[1000, 3000]] })).toEqual(['observer-failed']);
+});
+
+test('where most waited longer than pauses explain, the others are believed too', () => {
+  const lost = (index: number, durationMs: number): Sent => ({
+    node: `n${index % 3}`,
+    code: 'no-answer',
+    errorClass: 'headers-timeout',
+    durationMs,
+  });
+  const sent = healthy.map((one, index) => (index < 6 ? lost(index, index < 4 ? 11_000 : 3_000) : one));
+  expect(results(sent, { ...busy, starved: [[500, 1500]] })).toEqual(Array(6).fill('no-answer'));
+  const mostlyShort = healthy.map((one, index) => (index < 6 ? lost(index, index < 2 ? 11_000 : 3_000) : one));
+  expect(results(mostlyShort, { ...busy, starved: [[500, 1500]] })).toContain('observer-failed');
+});
+
+test('of several lost responses one that half a second does not explain is enough', () => {
+  const outcome: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: '' };
+  const observations = [11_000, 3_000, 3_000].map(
+    (durationMs, nth): Observation => ({
+      question: { kind: 'redis', key: `r${nth}`, effect: 'read', factors: {}, op: { name: 'time' } },
+      ...{ outcome, attempt: 1, round: 1, at: '', atMs: 20_000 * nth, durationMs },
+    }),
+  );
+  const statusWith = (evidence: readonly string[]): string | undefined => {
+    const verdict = { status: 'fail', code: 'no-answer', reason: '', evidence, data: { class: 'headers-timeout' } } as const;
+    const testCase: JudgedCase = { id: 's', cell: { check: 'node-health', node: 'n1' }, factors: {}, verdict };
+    const starved = [0, 20_000, 40_000].map((atMs) => [atMs, atMs + 500] as const);
+    return withoutOwnDelays([testCase], seenOf(observations), { ...busy, starved })[0]?.verdict.status;
+  };
+  expect(statusWith(['r1', 'r2'])).toBe('unknown');
+  expect(statusWith(['r0', 'r1', 'r2'])).toBe('fail');
+});
+
+test('a busy machine resets no new connection', () => {
+  const reset = healthy.map((sent, index): Sent => (index < 3 ? { ...sent, code: 'no-answer', fresh: true } : sent));
+  expect(results(reset, busy)).toEqual(Array(3).fill('no-answer'));
+});
+
+test('refused connections do not depend on our speed', () => {
+  const refused = healthy.map((sent, index) => (index === 3 ? { ...sent, code: 'no-answer', errorClass: 'refused' } : sent));
+  expect(results(refused, busy)).toEqual(['no-answer']);
+});
+
+test('a node that drops connections again and again, and no other does, is to blame all the same', () => {
+  expect(results(lostAt(0, 12, 21, 30, 42, 51, 60, 72), busy)).toEqual(Array(8).fill('no-answer'));
+});
+
+test('so is one that takes many times as long as the others for everything, however few of its limits are broken', () => {
+  const slow = lostAt(1, 31).map((sent): Sent => ({ ...sent, errorClass: 'headers-timeout', durationMs: sent.node === 'n1' ? 5000 : 50 }));
+  expect(results(slow, busy)).toEqual(['no-answer', 'no-answer']);
+  const alike = slow.map((sent): Sent => ({ ...sent, durationMs: 5000 }));
+  expect(results(alike, busy)).toEqual(['observer-failed', 'observer-failed']);
+});
+
+test('so is one that never responded', () => {
+  const silent = healthy.map((sent) => (sent.node === 'n1' ? { ...sent, code: 'no-answer', errorClass: 'headers-timeout' } : sent));
+  expect(new Set(results(silent, busy))).toEqual(new Set(['no-answer']));
+});
+
+test.each([
+  ['some while nothing was paused: they are buffered', [[0, 500]], 'fail'],
+  ['each during a pause: nobody knows', [[0, 9_000]], 'unknown'],
+] as const)('streams whose pieces came at once, %s', (_, starved, status) => {
+  const observations = [0, 1, 2].map(
+    (nth): Observation => ({
+      question: {
+        kind: 'http',
+        key: `s${nth}`,
+        effect: 'spends',
+        factors: { entry: 'balancer' },
+        to: { kind: 'balancer' },
+        bearer: { kind: 'none' },
+        method: 'POST',
+        path: '/',
+      },
+      outcome: { kind: 'answered', answer: { kind: 'http', status: 200, headers: {}, body: '', truncated: false, headersMs: 1 } },
+      attempt: 1,
+      round: 1,
+      at: '',
+      atMs: 1000 * nth,
+      durationMs: 700,
+    }),
+  );
+  const evidence = observations.map(({ question }) => question.key);
+  const verdict = { status: 'fail', code: 'buffered', reason: '', evidence, data: {} } as const;
+  const cases: readonly JudgedCase[] = [{ id: 's', cell: { check: 'streaming', entry: 'balancer' }, factors: {}, verdict }];
+  const [judged] = withoutOwnDelays(cases, seenOf(observations), { ...busy, starved });
+  expect(judged?.verdict.status).toBe(status);
+});
+
+test('a provider is not late for the node that it is asked through', () => {
+  // n1 responds to nothing; p is asked there again and again, and once elsewhere, where this machine was too busy.
+  const sent = healthy.map((one, index): Sent => {
+    if (one.node === 'n1') return { ...one, code: 'no-answer', ...(index % 2 === 0 ? { provider: 'p' } : {}) };
+    return index === 33 ? { ...one, code: 'no-answer', provider: 'p' } : one;
+  });
+  expect(results(sent, busy).filter((code) => code === 'observer-failed')).toHaveLength(1);
+});
+
+test('a limit that the load of this machine alone breaks has no result, one that it does not explain stays open', () => {
+  const verdict = { status: 'fail', code: 'too-slow', reason: '', evidence: [], data: { ms: 9000, againMs: 6000, max: 4000 } } as const;
+  const testCase: JudgedCase = { id: 'l', cell: { check: 'latency', node: 'n1' }, factors: {}, verdict };
+  const statusOn = (waitingShare: number) => withoutOwnDelays([testCase], seenOf([]), { ...busy, waitingShare })[0]?.verdict.status;
+  expect(statusOn(0.5)).toBe('not-applicable');
+  expect(statusOn(0.2)).toBe('unknown');
+});
