@@ -10,28 +10,29 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** A project that has the package as it is published, and Vitest. */
 let project: string;
-let examples: Readonly<Record<string, string>>;
+let examples: readonly { readonly language: string; readonly code: string }[];
 
 beforeAll(async () => {
   project = await mkdtemp(join(tmpdir(), 'fake-aisbf-readme-'));
   const readme = await readFile(join(root, 'packages', 'fake-aisbf', 'README.md'), 'utf8');
-  examples = Object.fromEntries([...readme.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = '', code = '']) => [language, code]));
+  examples = [...readme.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = '', code = '']) => ({ language, code }));
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'client', private: true, type: 'module' }));
   const tarballs = await packInto(project);
-  await install(project, tarballs['fake-aisbf'], 'vitest@4');
+  await install(project, tarballs['aisbf-check'], tarballs['fake-aisbf'], 'vitest@4', 'msw@2', 'openai@6');
 }, 600_000);
 afterAll(() => rm(project, { recursive: true, force: true }));
 
 test('the first example runs and prints what it says', async () => {
-  const code = examples['js'] ?? '';
+  const code = examples.find(({ language }) => language === 'js')?.code ?? '';
   await writeFile(join(project, 'example.js'), code);
   const { stdout } = await execa(process.execPath, ['example.js'], { cwd: project });
   expect(stdout).toBe('hello from alpha n=1 model=chat-model');
   expect(code).toContain(`// ${stdout}`);
 });
 
-test('the test of a client has types, and passes', async () => {
-  await writeFile(join(project, 'client.test.ts'), examples['ts'] ?? '');
+test('the tests of a client, with a port and with msw, have types and pass', async () => {
+  const tests = examples.filter(({ language }) => language === 'ts').map(({ code }, index) => ({ file: `client-${index}.test.ts`, code }));
+  for (const { file, code } of tests) await writeFile(join(project, file), code);
   const options = [
     '--noEmit',
     '--strict',
@@ -44,10 +45,10 @@ test('the test of a client has types, and passes', async () => {
     'es2023,dom,esnext.disposable',
   ];
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const types = await execa(process.execPath, [tsc, ...options, 'client.test.ts'], { cwd: project, reject: false });
+  const types = await execa(process.execPath, [tsc, ...options, ...tests.map(({ file }) => file)], { cwd: project, reject: false });
   expect(types).toMatchObject({ stdout: '', exitCode: 0 });
   const { exitCode, stdout } = await execa('npx', ['--no-install', 'vitest', 'run'], { cwd: project, reject: false });
-  expect(stdout).toContain('1 passed');
+  expect(stdout).toContain('2 passed');
   expect(exitCode).toBe(0);
 });
 

@@ -16,3 +16,7 @@ test.each([
 test.each(['', '200', '429:soon', 'slow', 'slow:soon', 'slowly', 'alpha='])('--behave %j is refused', (text) => {
   expect(() => readBehaviour(text)).toThrow('It is none of those in the help.');
 });
+
+test('a misspelt --behave names the nearest one', () => {
+  expect(() => readBehaviour('alpha=broken_json')).toThrow('Did you mean broken-json?');
+});

@@ -29,10 +29,21 @@ export interface FakeAisbfOptions {
   readonly log?: ((line: string) => void) | undefined;
 }
 
-/** A running node. */
-export interface FakeAisbf extends AsyncDisposable {
-  /** `http://127.0.0.1:PORT` */
+/** The options of an OpenAI client, under the names that the `openai` package uses. */
+export interface ClientOptions {
+  readonly baseURL: string;
+  readonly apiKey: string;
+}
+
+/** What a test can read and change in a fake node, whether a server or msw serves it. */
+export interface FakeNodeControls {
+  /** The node's address, without a trailing slash. */
   readonly url: string;
+  /**
+   * Returns the base URL and the token for an OpenAI client: `new OpenAI(node.clientOptions())`.
+   * @param username `alice` for that user's paths; by default the client uses the global token and `/api/v1`
+   */
+  clientOptions(username?: string): ClientOptions;
   /** For everything but the paths of users. */
   readonly globalToken: string;
   /** What `GET /api/v1/models` lists. */
@@ -44,7 +55,7 @@ export interface FakeAisbf extends AsyncDisposable {
   /**
    * Changes how providers respond to completions, also to those that wait.
    * @param provider the id of one; default every provider
-   * @throws where no provider has that id
+   * @throws if the behaviour or the provider is unknown
    */
   behave(behaviour: Behaviour, provider?: string): void;
   /**
@@ -52,6 +63,10 @@ export interface FakeAisbf extends AsyncDisposable {
    * @throws where a rule is malformed or names an unknown provider
    */
   script(rules: readonly ScriptRule[]): void;
+}
+
+/** A node that listens on `http://127.0.0.1:PORT`. */
+export interface FakeAisbf extends FakeNodeControls, AsyncDisposable {
   /** Ends the node and every request to it. Nothing stays behind. */
   stop(): Promise<void>;
 }

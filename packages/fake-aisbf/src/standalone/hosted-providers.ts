@@ -1,7 +1,7 @@
 import type { Json } from '../node/json.js';
 import type { UpstreamCall, UpstreamClient, UpstreamStream } from '../node/upstream-client.js';
 import { UpstreamError } from '../node/upstream-error.js';
-import type { Behaviour } from '../upstreams/behaviour.js';
+import { type Behaviour, parseBehaviour } from '../upstreams/behaviour.js';
 import { responder } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
 import { parseScript, type ScriptRule } from '../upstreams/script.js';
@@ -96,8 +96,9 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
   return {
     requests,
     behave(behaviour, provider) {
+      const valid = parseBehaviour(behaviour);
       const chosen = provider === undefined ? [...providers.values()] : [providerOf(provider)];
-      for (const { state } of chosen) state.behave(behaviour);
+      for (const { state } of chosen) state.behave(valid);
     },
     script(rules) {
       const script = parseScript(rules, ids);

@@ -1,92 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import valid from 'semver/functions/valid.js';
-import { fetchOf, makeApp } from '../node/app.js';
-import { openCacheManager } from '../node/cache-manager.js';
-import type { NodeConfig } from '../node/config.js';
-import { nodeDatabase, type Sql } from '../node/database.js';
-import { modelListing } from '../node/listings.js';
-import { type FakeNode, makeNode } from '../node/node.js';
-import { activeQuirks } from '../node/quirks.js';
-import { openResponseCache } from '../node/response-cache.js';
-import { IN_MEMORY, openSqlite } from '../node/sqlite.js';
-import { DEFAULT_RELEASE } from '../releases.js';
-import { ownProvider } from './default-files.js';
 import type { FakeAisbf, FakeAisbfOptions } from './fake-aisbf.js';
-import { type HostedProviders, hostProviders } from './hosted-providers.js';
+import { clientOptionsAt, openInProcessNode } from './in-process-node.js';
 import { listen } from './listen.js';
-import { readConfig } from './read-config.js';
-
-export interface NewUser {
-  readonly name: string;
-  readonly token: string;
-  /** The id of the user's own provider. */
-  readonly provider: string;
-}
-
-/** Adds a user without a tier: with one, releases respond 500 to nearly everything. */
-async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
-  await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
-  await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
-  const config = JSON.stringify(ownProvider(provider));
-  await sql.query('INSERT INTO user_providers (user_id, provider_id, config) VALUES (1, ?, ?)', [provider, config]);
-}
-
-/** Fixed, so that a client can be configured once. They are good for this node only. */
-const GLOBAL_TOKEN = 'global-token';
-const USER = { name: 'alice', token: 'alice-token', provider: 'personal' } as const;
-
-const ignore = (): void => undefined;
-
-/** The configuration with what the options change. */
-function configOf(options: FakeAisbfOptions): NodeConfig {
-  const { cooldownSeconds, requestsPerMinute, responseCache } = options;
-  const config = readConfig(options);
-  const { auth, cache, response_cache, client_rate_limiting } = config.aisbf;
-  const limits = { requests_per_minute: requestsPerMinute ?? 0, requests_per_hour: 0 };
-  return {
-    ...config,
-    aisbf: {
-      ...config.aisbf,
-      auth: { ...auth, tokens: [...auth.tokens, GLOBAL_TOKEN] },
-      cache: { ...cache, type: 'memory' },
-      response_cache: { ...response_cache, backend: 'memory', enabled: responseCache ?? response_cache.enabled },
-      client_rate_limiting: requestsPerMinute === undefined ? client_rate_limiting : { enabled: true, api: limits, general: limits },
-    },
-    providers: new Map(
-      [...config.providers].map(([id, provider]) => [
-        id,
-        cooldownSeconds === undefined ? provider : { ...provider, default_error_cooldown: cooldownSeconds },
-      ]),
-    ),
-  };
-}
-
-/** A node over stores in memory. */
-async function nodeOf(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
-  const { port = 0, release = DEFAULT_RELEASE, contract = 'aisbf-0.99', log = ignore } = options;
-  if (valid(release) === null)
-    throw new Error(`Failed to behave like release ${release}: it is no version. Please write it as ${DEFAULT_RELEASE}.`);
-  const nodeOptions = { port, release, contract, quirk: [], noQuirk: [] };
-  const [sql, cache, responses] = await Promise.all([
-    openSqlite(IN_MEMORY, contract),
-    openCacheManager(config.aisbf.cache, ignore),
-    openResponseCache(config.aisbf.response_cache, ignore),
-  ]);
-  await addUser(sql, USER);
-  const database = nodeDatabase(sql);
-  const quirks = activeQuirks(nodeOptions);
-  return makeNode({ options: nodeOptions, config, quirks, database, cache, responses, upstream: providers.client, log });
-}
-
-/** Serves a node, and logs each request. */
-function serve(node: FakeNode, port: number) {
-  const respond = fetchOf(makeApp(node));
-  return listen(port, async (request) => {
-    const response = await respond(request);
-    node.log(`${request.method} ${new URL(request.url).pathname} ${response.status}`);
-    return response;
-  });
-}
 
 /**
  * Starts a fake AISBF node with fake providers in this process, on loopback. It needs no database, no Redis and no files.
@@ -96,36 +10,20 @@ function serve(node: FakeNode, port: number) {
  * ```
  */
 export async function startFakeAisbf(options: FakeAisbfOptions = {}): Promise<FakeAisbf> {
-  const config = configOf(options);
-  let ended: Promise<void> | undefined;
-  const log = (line: string): void => {
-    if (ended === undefined) options.log?.(line);
-  };
-  const pause = options.retryDelays === true ? (ms: number) => sleep(ms, undefined, { ref: false }) : async () => undefined;
-  const providers = hostProviders({ ids: [...config.providers.keys(), USER.provider], pause, log });
-  const node = await nodeOf({ ...options, log }, config, providers);
-  const { data } = await modelListing(node);
-  const server = await serve(node, options.port ?? 0).catch(async (error: unknown) => {
-    await node.database.close();
+  const { respond, close, ...controls } = await openInProcessNode(options);
+  const server = await listen(options.port ?? 0, respond).catch(async (error: unknown) => {
+    await close();
     throw error;
   });
-  const end = async (): Promise<void> => {
-    await providers.client.close();
-    await server.close();
-    await node.database.close();
-  };
+  let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => {
-    ended ??= end();
-    return ended;
+    stopped ??= Promise.all([close(), server.close()]).then(() => undefined);
+    return stopped;
   };
   return {
+    ...controls,
     url: server.url,
-    globalToken: GLOBAL_TOKEN,
-    models: data.map(({ id }) => String(id)),
-    user: { name: USER.name, token: USER.token, models: [`user-provider/${USER.provider}`] },
-    requests: () => [...providers.requests],
-    behave: providers.behave,
-    script: providers.script,
+    clientOptions: (username) => clientOptionsAt(server.url, username),
     stop,
     [Symbol.asyncDispose]: stop,
   };

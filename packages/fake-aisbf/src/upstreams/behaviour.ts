@@ -1,21 +1,49 @@
+import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
 
 /** How a provider answers completions. Model listings are answered as usual whatever the behaviour, but for `refuse`. */
 export const behaviourSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('answer') }),
+  z.strictObject({ kind: z.literal('answer') }),
   /** The same text whatever the prompt says, as of a model that does not do as it is told. */
-  z.object({ kind: z.literal('same-text'), text: z.string().optional() }),
-  z.object({ kind: z.literal('status'), status: z.int().min(400).max(599), retryAfter: z.number().optional() }),
-  z.object({ kind: z.literal('slow'), ms: z.number().nonnegative() }),
-  z.object({ kind: z.literal('hang') }),
-  z.object({ kind: z.literal('broken-json') }),
+  z.strictObject({ kind: z.literal('same-text'), text: z.string().optional() }),
+  z.strictObject({ kind: z.literal('status'), status: z.int().min(200).max(599), retryAfter: z.number().optional() }),
+  z.strictObject({ kind: z.literal('slow'), ms: z.number().nonnegative() }),
+  z.strictObject({ kind: z.literal('hang') }),
+  z.strictObject({ kind: z.literal('broken-json') }),
   /** Streams stop in the middle, other answers too. */
-  z.object({ kind: z.literal('truncated-stream') }),
-  z.object({ kind: z.literal('usage'), totalTokens: z.int().positive() }),
+  z.strictObject({ kind: z.literal('truncated-stream') }),
+  z.strictObject({ kind: z.literal('usage'), totalTokens: z.int().positive() }),
   /** The port is closed; healing opens the same one again. */
-  z.object({ kind: z.literal('refuse') }),
+  z.strictObject({ kind: z.literal('refuse') }),
 ]);
 export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
+
+const KINDS = behaviourSchema.options.map(({ shape }) => shape.kind.value);
+
+/** Returns the kind of behaviour whose name contains the given one, or else is most like it. */
+export const nearestKind = (name: string): string =>
+  KINDS.find((kind) => kind.includes(name.toLowerCase())) ?? closest(name.toLowerCase(), KINDS);
+
+/** Reads the kind from a behaviour, or from a name that was passed in place of one. */
+const kindSchema = z.union([z.string(), z.object({ kind: z.string() }).transform(({ kind }) => kind)]);
+
+/**
+ * Validates a behaviour, because test runners do not check types.
+ * @throws if its kind is unknown, or a field is missing, unknown or out of range
+ */
+export function parseBehaviour(behaviour: unknown): Behaviour {
+  const { data, error } = behaviourSchema.safeParse(behaviour);
+  if (data !== undefined) return data;
+  const kind = kindSchema.safeParse(behaviour).data;
+  const schema = behaviourSchema.options.find(({ shape }) => shape.kind.value === kind);
+  if (schema === undefined) {
+    const why = kind === undefined ? 'it has no kind.' : `there is no kind ${kind}. Did you mean ${nearestKind(kind)}?`;
+    throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of: ${KINDS.join(', ')}.`, { cause: error });
+  }
+  const problems = error?.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+  const fields = Object.keys(schema.shape).join(', ');
+  throw new Error(`Failed to set the behaviour ${kind}: ${problems}. Please pass an object of the form { ${fields} }.`, { cause: error });
+}
 
 /** Forms of a good response. A provider keeps its dialect whatever its behaviour. */
 export const dialectSchema = z.enum([

@@ -43,7 +43,7 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     for (const { state } of providers.values()) state.script = script;
     return context.body(null, 204);
   });
-  app.post('/heal', async (context) => {
+  app.post('/revert', async (context) => {
     for (const { state, server } of providers.values()) {
       state.behave({ kind: 'answer' });
       state.select = null;

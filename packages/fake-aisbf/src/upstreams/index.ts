@@ -2,6 +2,7 @@ export {
   type Behaviour,
   type Dialect,
   type ProviderReport,
+  parseBehaviour,
   portsSchema,
   providerReportSchema,
   type UpstreamRequest,

@@ -1,0 +1,51 @@
+import { http, type RequestHandler } from 'msw';
+import type { FakeAisbfOptions, FakeNodeControls } from '../standalone/fake-aisbf.js';
+import { clientOptionsAt, openInProcessNode } from '../standalone/in-process-node.js';
+import { nodeAddress } from './node-address.js';
+
+export interface MockAisbfOptions extends Omit<FakeAisbfOptions, 'port'> {
+  /** The address that your application calls, with or without `/api/v1`. The default is `http://aisbf.test`. */
+  readonly url?: string | undefined;
+}
+
+/** A fake node without a port: msw hands it every request to its URL. */
+export interface MockAisbf extends FakeNodeControls, AsyncDisposable {
+  /** Pass these to `setupServer` or `server.use`. They ignore requests to other addresses. */
+  readonly handlers: readonly RequestHandler[];
+  /** Forgets behaviours, script, requests, cached responses and cooldowns. The handlers stay valid, so call it after each test. */
+  reset(): Promise<void>;
+  /** Frees the node's memory. Nothing keeps the process alive if you do not call it. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Creates the msw request handlers of a fake AISBF node with fake providers. It is the node of `startFakeAisbf`, without a port.
+ *
+ * ```ts
+ * const node = await mockAisbf({ url: 'https://aisbf.example.com' });
+ * const server = setupServer(...node.handlers);
+ * ```
+ */
+export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockAisbfOptions = {}): Promise<MockAisbf> {
+  const address = nodeAddress(url);
+  let node = await openInProcessNode(options);
+  const stop = (): Promise<void> => node.close();
+  return {
+    handlers: [http.all(address.pattern, async ({ request }) => node.respond(await address.withoutPrefix(request)))],
+    url: address.url,
+    globalToken: node.globalToken,
+    models: node.models,
+    user: node.user,
+    clientOptions: (username) => clientOptionsAt(address.url, username),
+    requests: () => node.requests(),
+    behave: (behaviour, provider) => node.behave(behaviour, provider),
+    script: (rules) => node.script(rules),
+    async reset() {
+      const used = node;
+      node = await openInProcessNode(options);
+      await used.close();
+    },
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
