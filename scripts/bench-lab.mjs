@@ -40,9 +40,9 @@ function share(pid) {
 /** Of the lab's own processes and containers; this process, which holds the wires, is not counted. */
 async function memoryOf(lab) {
   const own = descendants().reduce((sum, pid) => sum + share(pid), 0);
-  if (lab.docker === undefined) return own;
-  const { docker } = lab.docker;
-  const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.warden.dir}`] } });
+  if (lab.internals.docker === undefined) return own;
+  const { docker } = lab.internals.docker;
+  const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
   const stats = await Promise.all(containers.map(({ Id }) => docker.getContainer(Id).stats({ stream: false })));
   return own + stats.reduce((sum, { memory_stats: { usage = 0, stats: more = {} } }) => sum + usage - (more.inactive_file ?? 0), 0);
 }

@@ -139,6 +139,7 @@ const FAKE_ENTRIES = [
   'index',
   'releases',
   'conformance/index',
+  'msw/index',
   'net/index',
   'node/schema-sql',
   'upstreams/index',
@@ -154,6 +155,7 @@ const LAB_ENTRIES = [
   'commands/index',
   'reproduce/index',
   'scenarios/index',
+  'vitest/index',
   'process/warden-main',
   'by-hand/prepare',
   'by-hand/providers',
@@ -168,7 +170,7 @@ const LAB_ENTRIES = [
 /** Packages that stay ones: what is loaded now and then, and what has files beside its code. */
 const LEFT = {
   'fake-aisbf': ['execa', 'node-sqlite3-wasm'],
-  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'testcontainers'],
+  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'testcontainers', 'vitest'],
   nightly: ['@aws-sdk/client-s3', 'aisbf-check', 'node-sqlite3-wasm'],
 };
 
@@ -181,7 +183,9 @@ async function bundleMade(name, entries) {
   const bundle = await rolldown({
     input: Object.fromEntries(entries.map((entry) => [entry, join(made, `${entry}.js`)])),
     platform: 'node',
-    external: (id) => isBare(id) && LEFT[name].includes(packageOf(id)),
+    // The fake providers keep a copy of msw. The handlers that users pass to their server must come from the user's own.
+    external: (id, importer) =>
+      (isBare(id) && LEFT[name].includes(packageOf(id))) || (id === 'msw' && importer === join(made, 'msw', 'index.js')),
     plugins: [releases, undiciParts],
   });
   const { output } = await bundle.generate({ format: 'esm', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js' });
@@ -251,5 +255,6 @@ writeLicenses('aisbf-check', await bundleCore());
 writeForwardingModules(out);
 tsc('lab');
 writeLicenses('lab', await bundleMade('lab', LAB_ENTRIES));
+markOptional(join(folder('lab'), 'dist', 'api', 'diagnosis.d.ts'), 'aisbf-check');
 tsc('nightly');
 writeLicenses('nightly', await bundleMade('nightly', ['commands/index', 'fleet/cluster-process', 'history/store']));

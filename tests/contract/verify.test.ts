@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { tokenOf } from '../../packages/lab/src/files/secrets.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { REAL_TIMEOUT_MS } from '../real/released.js';
@@ -18,7 +17,7 @@ describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { ti
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  const tokens = () => ({ global: tokenOf(lab.secrets, 'ops'), user: tokenOf(lab.secrets, 'alice') });
+  const tokens = () => ({ global: lab.token('ops'), user: lab.token('alice') });
   const url = (index: number): string => lab.nodes[index]?.url ?? '';
 
   it('writes no row, reaches no provider and freezes nothing', async () => {

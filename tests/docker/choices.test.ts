@@ -30,7 +30,7 @@ describeDocker(`a lab behind HAProxy, on MariaDB and Valkey (AISBF_CHECK_SEED=${
 
   it('is made of what was chosen', async () => {
     const docker = await connectDocker();
-    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.warden.dir}`] } });
+    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
     const images = Object.fromEntries(containers.map(({ Image, Labels }) => [Labels[PART_LABEL], Image]));
     expect(images).toMatchObject({
       balancer: expect.stringContaining('haproxy'),

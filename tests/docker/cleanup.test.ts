@@ -41,11 +41,11 @@ describeDocker('after a lab in containers', () => {
 
   it('nothing is left when it is stopped, and a second stop does nothing', { timeout: 2 * MINUTES }, async () => {
     const lab = await startLab({ nodes: 1, engine: 'docker', faults: ['node-on-other-database-server'] });
-    expect(await labsIn(docker)).toContain(lab.warden.dir);
+    expect(await labsIn(docker)).toContain(lab.internals.warden.dir);
     await lab.stop();
     await lab.stop();
-    expect(await labsIn(docker)).not.toContain(lab.warden.dir);
-    expect(existsSync(lab.warden.dir)).toBe(false);
+    expect(await labsIn(docker)).not.toContain(lab.internals.warden.dir);
+    expect(existsSync(lab.internals.warden.dir)).toBe(false);
   });
 
   it('nothing is left when its process is killed, and the neighbour lives on', { timeout: 3 * MINUTES }, async () => {

@@ -11,7 +11,7 @@ describeDocker('the grants of docs/grants.md, on MySQL and Valkey', () => {
   it('are enough for every check', { timeout: 4 * MINUTES }, async () => {
     await using lab = await startLab({ nodes: 2, engine: 'docker', containers: { database: 'mysql', cache: 'valkey' } });
     const docker = await connectDocker();
-    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.warden.dir}`] } });
+    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
     const images = Object.fromEntries(containers.map(({ Image, Labels }) => [Labels[PART_LABEL], Image]));
     expect(images).toMatchObject({ mysql: expect.stringContaining('mysql'), redis: expect.stringContaining('valkey') });
     await expectEnough(lab);

@@ -60,7 +60,7 @@ describeDocker('a healthy lab in containers', () => {
   });
 
   it('has names for its parts, as in the playbook', async () => {
-    const container = lab.docker?.node('aisbf-1').docker.container();
+    const container = lab.internals.docker?.node('aisbf-1').docker.container();
     const script = `
       const { lookup } = require('node:dns/promises');
       Promise.all(['mysql', 'redis', 'balancer', 'aisbf-1.internal', 'aisbf-3.internal'].map((name) => lookup(name)))
@@ -70,12 +70,12 @@ describeDocker('a healthy lab in containers', () => {
 
   it('publishes ports on loopback only', async () => {
     const docker = await connectDocker();
-    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.warden.dir}`] } });
+    const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
     const published = containers.flatMap(({ Ports }) => Ports).filter(({ PublicPort }) => PublicPort !== undefined);
     expect(published.length).toBeGreaterThanOrEqual(7);
     expect(new Set(published.map(({ IP }) => IP))).toEqual(new Set(['127.0.0.1']));
     const networks = containers.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks));
-    expect(networks.filter((name) => !name.startsWith(basename(lab.warden.dir)))).toEqual([]);
+    expect(networks.filter((name) => !name.startsWith(basename(lab.internals.warden.dir)))).toEqual([]);
   });
 
   it('tells nodes apart by the address they come from', () => {

@@ -56,10 +56,10 @@ function blamesOf(found: readonly Blame[]): readonly string[] {
 describe(`the same fault at two places (${sampleText(cases.length, possible.length, seed)})`, () => {
   it.each(cases)('%s is found at both, and nobody else is blamed', async (_id, faults) => {
     await using lab = await startLab({ nodes: NODES, engine: 'native', faults, disguise: { seed } });
-    const { findings, exitCode } = await diagnoseLab(lab, await keptRecord(faults, lab.expected));
-    expect(blamesOf(findings)).toEqual(blamesOf(lab.expected));
-    expect(findings.length).toBeLessThanOrEqual(lab.expected.length);
-    expect(exitCode).toBe(Math.max(...lab.expected.map((one) => one.exitCode)));
+    const { findings, exitCode } = await diagnoseLab(lab, await keptRecord(faults, lab.internals.expected));
+    expect(blamesOf(findings)).toEqual(blamesOf(lab.internals.expected));
+    expect(findings.length).toBeLessThanOrEqual(lab.internals.expected.length);
+    expect(exitCode).toBe(Math.max(...lab.internals.expected.map((one) => one.exitCode)));
   });
 });
 

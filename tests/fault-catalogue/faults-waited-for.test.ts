@@ -19,7 +19,7 @@ describe.concurrent(`faults that are waited for (${sampleText(cases.length, poss
       `${name} is found, and nobody else is blamed`,
       async () => {
         await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed: seed + index } });
-        const [expected] = lab.expected;
+        const [expected] = lab.internals.expected;
         if (expected === undefined) throw new Error(`Failed to read what ${name} expects: the lab lists nothing.`);
         await expectFound(lab, expected);
       },

@@ -29,7 +29,7 @@ function portsOf(lab: Lab) {
 describe('after a lab', () => {
   it('nothing is left: no process, no port, no folder', async () => {
     const lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-on-other-database-server', 'balancer-keeps-dead-node'] });
-    const folder = lab.warden.dir;
+    const folder = lab.internals.warden.dir;
     const ports = portsOf(lab);
     expect(processesOf(folder).length).toBeGreaterThan(4);
     await lab.stop();

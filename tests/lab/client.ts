@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { tokenOf } from '../../packages/lab/src/files/secrets.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { type Reply, send } from '../../packages/lab/src/send.js';
 import { identityOf } from '../../packages/lab/src/spec/spec.js';
@@ -9,7 +8,7 @@ export function chatAs(lab: Lab, url: string, identity: string, model: string, p
   const { username } = identityOf(lab.spec, identity);
   const path = username === undefined ? '/api/v1' : `/api/u/${username}`;
   return send(`${url}${path}/chat/completions`, {
-    token: tokenOf(lab.secrets, identity),
+    token: lab.token(identity),
     json: { model: model.replace(':', '/'), messages: [{ role: 'user', content: prompt }] },
   });
 }
@@ -18,7 +17,7 @@ export function chatAs(lab: Lab, url: string, identity: string, model: string, p
 export async function streamAs(lab: Lab, url: string, identity: string, model: string): Promise<readonly string[]> {
   const response = await fetch(`${url}/api/v1/chat/completions`, {
     method: 'POST',
-    headers: { authorization: `Bearer ${tokenOf(lab.secrets, identity)}`, 'content-type': 'application/json' },
+    headers: { authorization: `Bearer ${lab.token(identity)}`, 'content-type': 'application/json' },
     body: JSON.stringify({ model, stream: true, messages: [{ role: 'user', content: randomUUID() }] }),
   });
   const pieces: string[] = [];

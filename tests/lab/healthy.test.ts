@@ -8,7 +8,7 @@ describe.each(['aisbf-0.99', 'playbook'] as const)('a healthy lab under %s', (co
     'of %i nodes answers every route of every identity on every node and through the balancer, which takes turns',
     async (nodes) => {
       await using lab = await startLab({ nodes, contract, engine: 'native' });
-      expect(lab.expected).toEqual([]);
+      expect(lab.internals.expected).toEqual([]);
       for (const { identity, model } of modelsOf(lab)) {
         for (const url of [...lab.nodes.map((node) => node.url), lab.balancer.url]) {
           const { status, text } = await chatAs(lab, url, identity, model);

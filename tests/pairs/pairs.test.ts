@@ -59,7 +59,7 @@ const inWords = ({ layer, culprits }: Pick<Expected, 'layer' | 'culprits'>): str
 /** Whether both are named, or one is and masks the other; and nobody else is blamed. */
 function judge({ findings }: Document, lab: Lab, pair: Pair): { readonly ok: boolean; readonly told: string } {
   const found = findings.map(({ layer, culprits }) => inWords({ layer: layer ?? '', culprits }));
-  const wanted = lab.expected.map(inWords);
+  const wanted = lab.internals.expected.map(inWords);
   const extra = found.filter((one) => !wanted.includes(one));
   const missed = wanted.flatMap((one, index) => (found.includes(one) ? [] : [index]));
   const [index] = missed;
@@ -84,7 +84,7 @@ describe(`${PAIRS} pairs of faults at different places (AISBF_CHECK_SEED=${seed}
       await using _ = lab;
       const record = await keptRecord(
         pair.map(({ name }) => name),
-        lab.expected,
+        lab.internals.expected,
       );
       const { ok, told } = judge(await diagnoseLab(lab, record), lab, pair);
       if (ok) right += 1;

@@ -76,14 +76,14 @@ describe(`faults on released nodes (${sampleText(cases.length, possible.length, 
     'HAProxy that asks for /health without a token ejects every node, and that is found',
     async () => {
       await using haproxy = await startHaproxy(lab);
-      lab.cluster.put('haproxy', (document) => ({ ...document, entry: { url: haproxy.url } }));
+      lab.internals.cluster.put('haproxy', (document) => ({ ...document, entry: { url: haproxy.url } }));
       try {
         const document = await diagnoseLab(lab);
         const culprits = new Set([{ factor: 'entry', level: 'balancer' }]);
         expect(inWords(document)).toMatchObject({ findings: [{ layer: 'balancer', culprits, fix: 'infrastructure' }], exitCode: 1 });
         expect(document.findings[0]?.firstCheck).toContain('/health');
       } finally {
-        lab.cluster.drop('haproxy');
+        lab.internals.cluster.drop('haproxy');
       }
     },
     REAL_TIMEOUT_MS,

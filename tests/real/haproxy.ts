@@ -31,7 +31,7 @@ export async function startHaproxy(lab: Lab): Promise<Haproxy> {
   const program = findBinary('haproxy');
   if (program === undefined) throw new Error('Failed to find haproxy. Please run npm run images, or: apt-get install haproxy');
   const hold = await holdPort();
-  const folder = join(lab.warden.dir, 'haproxy');
+  const folder = join(lab.internals.warden.dir, 'haproxy');
   await mkdir(folder, { recursive: true });
   const file = join(folder, 'haproxy.cfg');
   const servers = lab.nodes.map(({ spec, own }) => `server ${spec.name} ${own.host}:${own.port}`);
@@ -42,7 +42,7 @@ export async function startHaproxy(lab: Lab): Promise<Haproxy> {
     command: program,
     args: ['-db', '-f', file],
     env: process.env,
-    warden: lab.warden,
+    warden: lab.internals.warden,
     // As long as it has not looked at them all it passes requests on.
     ready: async () => (await send(`${url}/`, { timeoutMs: 2000 })).status === 503,
     readyTimeoutMs: 30_000,

@@ -27,7 +27,7 @@ describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }
   beforeAll(async () => {
     lab = await startLab({ nodes: 3, engine: 'native', nodeKind: 'real', release: OLD });
     // While nodes are replaced no one release is right, so none is declared: they are held against each other.
-    lab.cluster.put('upgrade', ({ release: _release, ...document }) => document);
+    lab.internals.cluster.put('upgrade', ({ release: _release, ...document }) => document);
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 

@@ -39,13 +39,14 @@ export async function install(lab: Lab, gate: Gate): Promise<Installed> {
   const protocol = protocolOf(site);
   const { port, close } = await (protocol === 'http' ? startHttpProxy(server, gate) : startStoreProxy(protocol, server, gate));
   for (const wire of wires) wire.retarget({ host: LOOPBACK, port });
-  if (site === 'balancer') lab.cluster.put(EDIT, (file) => ({ ...file, entry: { ...file.entry, url: `http://${LOOPBACK}:${port}` } }));
+  if (site === 'balancer')
+    lab.internals.cluster.put(EDIT, (file) => ({ ...file, entry: { ...file.entry, url: `http://${LOOPBACK}:${port}` } }));
   return {
     port: wires[0]?.port ?? port,
     env: site === protocol ? mapValues(lab.env, (value) => value.replace(`:${server.port}/`, `:${port}/`)) : lab.env,
     async [Symbol.asyncDispose]() {
       for (const wire of wires) wire.retarget(server);
-      lab.cluster.drop(EDIT);
+      lab.internals.cluster.drop(EDIT);
       await close();
     },
   };

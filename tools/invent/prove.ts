@@ -23,7 +23,7 @@ async function sendHttp(_lab: Lab, failure: Failure, port: number): Promise<void
   if (status === failure.status) throw new Error(`HTTP ${status}`);
 }
 
-async function sendStatement({ spec, secrets }: Lab, { which }: Failure, port: number): Promise<void> {
+async function sendStatement({ spec, internals: { secrets } }: Lab, { which }: Failure, port: number): Promise<void> {
   const { account: user, schema: database } = spec.environments.production;
   const connection = await createConnection({ host: LOOPBACK, port, user, database, password: secrets.nodes.production });
   // The statement is rejected with the same error.

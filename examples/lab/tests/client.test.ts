@@ -1,17 +1,37 @@
-import { defineFault, type Lab, startLab } from 'aisbf-check-lab';
-import { findingsOf } from 'aisbf-check-lab/reproduce';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { defineFault } from 'aisbf-check/lab';
+import { testWithLab } from 'aisbf-check/lab/vitest';
+import OpenAI from 'openai';
+import { expect } from 'vitest';
 
-/** A fault of your own: a node that was installed without rotations. */
+// One lab serves the whole file. Faults are reverted after each test.
+const test = testWithLab({ nodes: 2 });
+
+/** This stands for your application. */
+const chat = (openai: OpenAI) =>
+  openai.chat.completions.create({ model: 'rotation/support-private-rotation', messages: [{ role: 'user', content: 'Hello' }] });
+
+test('a node lacks a rotation: chats fail there, and the finding names it', async ({ lab }) => {
+  await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
+  await expect(chat(new OpenAI(lab.clientOptions('admin', { on: 'aisbf-2' })))).rejects.toThrow(OpenAI.APIError);
+  const { findings } = await lab.diagnose({ checks: ['same-inventory'] });
+  expect(findings).toMatchObject([{ suspects: { node: ['aisbf-2'] } }]);
+});
+
+test('a chat succeeds through the balancer', async ({ lab }) => {
+  const { choices } = await chat(new OpenAI(lab.clientOptions('admin')));
+  expect(choices[0]?.message.content).toContain('hello from alpha');
+});
+
+/** A fault of your own: a node was installed without rotations. */
 const withoutRotations = defineFault({
   id: 'node-without-rotations',
   title: 'a node has no rotation',
   released: true,
   at: 'node',
-  // These nodes restart with what `setup` makes of their configuration files.
+  // These nodes restart with the configuration files that `setup` returns.
   nodes: (_spec, node) => [node],
   setup: (files) => ({ ...files, rotations: {} }),
-  // Proven from outside, or the lab does not count it as injected.
+  // `inject` fails unless this shows from outside that the fault is in force.
   async prove({ lab, place }) {
     const response = await fetch(lab.node(place).url);
     const seen = await response.text();
@@ -26,31 +46,10 @@ const withoutRotations = defineFault({
   }),
 });
 
-let lab: Lab;
-beforeAll(async () => {
-  lab = await startLab({ nodes: 3 });
-}, 300_000);
-afterAll(() => lab.stop());
-
-/** Your client. `lab.env` has the tokens, `lab.clusterFile` the cluster file that names them. */
-const complete = (address: string) =>
-  fetch(`${address}/api/v1/chat/completions`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${lab.env['AISBF_TOKEN_OPS']}`, 'content-type': 'application/json' },
-    body: JSON.stringify({ model: 'rotation/support-private-rotation', messages: [{ role: 'user', content: 'hello' }] }),
-  });
-
-test('the client gets a completion through the balancer', async () => {
-  expect((await complete(lab.balancer.url)).status).toBe(200);
-});
-
-test('without rotations on one node it fails there, and the finding names that node', { timeout: 300_000 }, async () => {
-  const fault = withoutRotations.on(lab, 'aisbf-2');
-  await fault.inject();
-  expect((await complete(lab.node('aisbf-1').url)).status).toBe(200);
-  expect((await complete(lab.node('aisbf-2').url)).status).toBeGreaterThanOrEqual(400);
-  const findings = await findingsOf(lab, ['same-inventory', 'route-matrix']);
-  expect(findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-2' }]]);
+test('chats succeed again once a fault is reverted', async ({ lab }) => {
+  const openai = new OpenAI(lab.clientOptions('admin', { on: 'aisbf-1' }));
+  const fault = await lab.inject(withoutRotations, { on: 'aisbf-1' });
+  await expect(chat(openai)).rejects.toThrow(OpenAI.APIError);
   await fault.revert();
-  expect((await complete(lab.node('aisbf-2').url)).status).toBe(200);
+  await expect(chat(openai)).resolves.toHaveProperty('choices');
 });

@@ -1,23 +1,30 @@
+import { clientOptions, identityToken } from './api/clients.js';
+import { deprecatedNames } from './api/deprecated-names.js';
+import { diagnose } from './api/diagnose.js';
+import { FaultInjector } from './api/fault-injector.js';
+import { resetLab } from './api/reset-lab.js';
+import { chooseById } from './choose-by-id.js';
 import type { DockerHandles } from './docker/handles.js';
 import { createEdits } from './edits.js';
 import type { LabPlan, RunningLab } from './engine.js';
 import { clusterDocument, clusterEnv, clusterText, type LabAddresses } from './files/cluster-document.js';
-import type { Lab, TargetedFault } from './lab.js';
+import type { Expected, TargetedFault } from './lab.js';
+import type { LabInternals } from './lab-internals.js';
 import type { EngineName } from './lab-options.js';
 import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
 import type { Warden } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
-import type { Upstreams } from './upstreams/start-upstreams.js';
+import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 
-export interface LabParts extends Pick<Lab, 'secondMysql'> {
+export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly engine: EngineName;
   readonly plan: LabPlan;
   readonly warden: Warden;
   readonly mysql: Mariadb;
   readonly tables: string;
   readonly redis: RedisServer;
-  readonly upstreams: Upstreams;
+  readonly upstreams: StartedUpstreams;
   readonly nodes: readonly LabNode[];
   readonly staging: LabNode;
   readonly balancer: LabBalancer;
@@ -45,62 +52,77 @@ export function assembleLab(parts: LabParts): RunningLab {
   const cluster = createEdits(clusterDocument(plan.spec, addresses));
   const everyNode = [...nodes, staging];
   const seconds: SecondMysql[] = [];
-  let faults: readonly TargetedFault[] = [];
+  const startFaults: TargetedFault[] = [];
+  const expected: Expected[] = [];
   let stopped: Promise<void> | undefined;
 
   async function stop(): Promise<void> {
+    const reverted = await Promise.allSettled([injector.close()]);
     // Wires live in this process, the rest in others: both end, whatever the one or the other says.
     const ended = await Promise.allSettled([...everyNode, ...seconds.map(({ wire }) => wire), ...parts.closing].map((one) => one.close()));
     await parts.ending?.();
     await warden.release();
-    const failed = ended.find((one) => one.status === 'rejected');
-    if (failed !== undefined) throw new Error('Failed to close the wires of the lab. Please report this.', { cause: failed.reason });
+    const failed = [...reverted, ...ended].find((one) => one.status === 'rejected');
+    if (failed !== undefined)
+      throw new Error('Failed to stop the lab cleanly: a fault or a connection did not end. Please report this.', { cause: failed.reason });
   }
 
-  const lab: RunningLab = {
-    engine: parts.engine,
-    nodeKind: plan.nodeKind.name,
-    contract: plan.spec.contract,
-    spec: plan.spec,
+  const internals: LabInternals = {
     secrets: plan.secrets,
     warden,
-    nodes,
-    staging,
-    node(id) {
-      const found = everyNode.find((node) => node.spec.id === id);
-      if (found === undefined) throw new Error(`Failed to find the node ${id}: the lab has none of that id. Please use one of its own.`);
-      return found;
-    },
+    tables: parts.tables,
     async secondMysql(node, name) {
       const second = await parts.secondMysql(node, name);
       seconds.push(second);
       return second;
     },
     ...(parts.docker === undefined ? {} : { docker: parts.docker }),
-    balancer: parts.balancer,
-    mysql: parts.mysql,
-    tables: parts.tables,
-    redis: parts.redis,
-    upstreams: parts.upstreams,
     cluster,
-    get clusterFile() {
-      return clusterText(cluster.current(), plan.undeclared);
-    },
-    env: clusterEnv(plan.spec, plan.secrets, addresses),
-    get faults() {
-      return faults;
-    },
-    get expected() {
-      return faults.map((fault) => fault.expected);
-    },
-    place(targeted) {
-      faults = targeted;
-    },
+    providerSettings: parts.upstreams.settings,
+    startFaults,
+    expected,
+    activeFaults: new Set(),
+  };
+
+  const lab: RunningLab = {
+    inject: (fault, options) => injector.inject(fault, options),
+    revert: () => injector.revertAll(),
+    reset: () => resetLab(lab, injector),
+    diagnose: (options) => diagnose(lab, options),
+    token: (identity) => identityToken(lab, identity),
+    clientOptions: (identity, options) => clientOptions(lab, identity, options),
     stop: () => {
       stopped ??= stop();
       return stopped;
     },
     [Symbol.asyncDispose]: () => lab.stop(),
+    nodes,
+    node: (id) =>
+      chooseById(
+        'node',
+        id,
+        everyNode.map((node) => ({ id: node.spec.id, node })),
+      ).node,
+    staging,
+    balancer: parts.balancer,
+    mysql: parts.mysql,
+    redis: parts.redis,
+    upstreams: parts.upstreams,
+    get clusterFile() {
+      return clusterText(cluster.current(), plan.undeclared);
+    },
+    env: clusterEnv(plan.spec, plan.secrets, addresses),
+    spec: plan.spec,
+    engine: parts.engine,
+    nodeKind: plan.nodeKind.name,
+    contract: plan.spec.contract,
+    internals,
+    ...deprecatedNames(internals),
+    place(faults) {
+      startFaults.push(...faults);
+      expected.push(...faults.map((fault) => fault.expected));
+    },
   };
+  const injector = new FaultInjector(lab);
   return lab;
 }

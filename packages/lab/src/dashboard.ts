@@ -1,4 +1,3 @@
-import { tokenOf } from './files/secrets.js';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
@@ -7,7 +6,7 @@ import type { SpecIdentity } from './spec/spec.js';
 /** Logs a user in on a node's dashboard, whose password is the user's token in every lab. @returns the cookie */
 export async function loggedIn(lab: Lab, node: LabNode, user: SpecIdentity): Promise<string> {
   const response = await send(`${node.url}/dashboard/login`, {
-    form: { username: user.username ?? '', password: tokenOf(lab.secrets, user.id) },
+    form: { username: user.username ?? '', password: lab.token(user.id) },
   });
   const set = [response.headers['set-cookie'] ?? []].flat();
   const cookie = set.map((line) => /^session=[^;]+/.exec(line)?.[0]).find((found) => found !== undefined);

@@ -1,4 +1,5 @@
 import type { ScriptRule } from 'fake-aisbf/upstreams';
+import type { FaultId } from './faults/fault-list.js';
 import type { LabSpec } from './spec/spec.js';
 
 export type EngineName = 'native' | 'docker';
@@ -36,11 +37,13 @@ export interface LabShape {
 export interface LabOptions {
   /** Left out: the lab's own cluster, as `docs/faults.md` describes it, of so many nodes, of that contract and release. */
   readonly shape?: LabShape;
-  /** Default 3. */
+  /** The number of nodes, named `aisbf-1` to `aisbf-N`. The default is 3. */
   readonly nodes?: number;
+  /** Local processes or containers. The default, `auto`, uses containers where Docker is available. */
   readonly engine?: EngineName | 'auto';
   /** Of the docker engine only. */
   readonly containers?: ContainerChoices;
+  /** `fake` (the default), or `real` for released AISBF, which `aisbf-check lab --install` installs. */
   readonly nodeKind?: NodeKindName;
   readonly contract?: LabContract;
   /** Release of AISBF that the nodes are, or behave like. Default: the one that `releases/` marks. */
@@ -51,7 +54,8 @@ export interface LabOptions {
   readonly identities?: readonly string[];
   /** Only these routes, by canonical id. Default: all. */
   readonly routes?: readonly string[];
-  readonly faults?: readonly (FaultRequest | string)[];
+  /** Faults that are in force from the start, as `ID` or `ID:TARGET`. `lab.inject` adds faults later, and checks their ids at compile time. */
+  readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
   /** What the fake providers answer (`docs/lab.md`). `lab.upstreams.script` changes it later. */
   readonly script?: readonly ScriptRule[];
   /** A legitimate difference from the usual cluster (`docs/variations.md`). A seed draws its values; without one each is the middle of its range. */
@@ -63,6 +67,6 @@ export interface LabOptions {
    * Faults are then placed by canonical id.
    */
   readonly disguise?: { readonly seed: number };
-  /** Talk for a person (stderr); default silent. */
+  /** Receives progress messages. By default the lab is silent. */
   readonly log?: (line: string) => void;
 }

@@ -1,13 +1,12 @@
-/** The doors of the lab. Nothing here knows the checker: a lab can be used without it. */
-
-import type { DockerHandles } from './docker/handles.js';
-import type { Edits } from './edits.js';
+import type { ClientOptions } from 'fake-aisbf';
+import type { DeprecatedNames } from './api/deprecated-names.js';
+import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
+import type { Fault } from './faults/define-fault.js';
+import type { FaultId } from './faults/fault-list.js';
 import type { Drawn } from './faults/ranges.js';
-import type { ClusterDocument } from './files/cluster-document.js';
-import type { LabSecrets } from './files/secrets.js';
+import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
-import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
-import type { Warden } from './process/warden.js';
+import type { LabBalancer, LabNode } from './lab-parts.js';
 import type { LabSpec } from './spec/spec.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
@@ -28,40 +27,97 @@ export interface Expected {
   readonly exitCode: 0 | 1;
 }
 
-/** A lab that stands. Disposing it ends everything it started. */
-export interface Lab extends AsyncDisposable {
-  readonly engine: EngineName;
-  readonly nodeKind: NodeKindName;
-  readonly contract: LabContract;
-  readonly spec: LabSpec;
-  readonly secrets: LabSecrets;
-  /** Ends what faults start besides the lab's own processes. Its folder is the lab's. */
-  readonly warden: Warden;
-  /** Production's, in canonical order. */
-  readonly nodes: readonly LabNode[];
-  readonly staging: LabNode;
-  /** A node of any environment by its canonical id. */
-  node(id: string): LabNode;
-  readonly balancer: LabBalancer;
-  readonly mysql: Mariadb;
-  /** What makes a schema one that nodes of this kind can work with, as SQL. */
-  readonly tables: string;
-  readonly redis: RedisServer;
-  /** One more database server, empty, within reach of that node by a wire of its own. */
-  secondMysql(node: LabNode, name: string): Promise<SecondMysql>;
-  /** Only where the engine is docker. */
-  readonly docker?: DockerHandles;
-  readonly upstreams: Upstreams;
-  /** The cluster file as data; only faults of credentials edit it. */
-  readonly cluster: Edits<ClusterDocument>;
-  /** Text of the cluster file and the variables its `${NAME}`s come from (tokens and store URLs). */
-  readonly clusterFile: string;
-  readonly env: Readonly<Record<string, string>>;
-  /** The faults it was started with, in the order given. */
-  readonly faults: readonly TargetedFault[];
-  /** What is expected of each injected fault, in the order given, under the (possibly disguised) ids of this lab. */
-  readonly expected: readonly Expected[];
+export interface TargetOptions {
+  /** The id of the target: a node such as `aisbf-2` or, for some faults, an identity, a route or a provider. */
+  readonly on?: string | undefined;
+}
+
+/** A fault that is in force. `await using` reverts it at the end of the block. */
+export interface InjectedFault extends AsyncDisposable {
+  readonly id: string;
+  /** The target, or null for a fault that takes none. */
+  readonly on: string | null;
+  /** Reverts this fault and keeps the others. A second call does nothing. */
+  revert(): Promise<void>;
+}
+
+/** A running AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. `await using` stops it. */
+export interface Lab extends DeprecatedNames, AsyncDisposable {
+  /**
+   * Injects a fault, and resolves once it is proven to be in force. Cached responses are deleted first, because they would hide it.
+   *
+   * ```ts
+   * const fault = await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
+   * await fault.revert();
+   * ```
+   * @param fault an id from `docs/faults.md`, or your own fault from `defineFault`
+   * @param options `on` names the target; the default is the last node, `alice`, `chat-default` or `alpha`, by the kind of fault
+   * @throws if the fault or its target is unknown, or if this lab cannot show the fault
+   */
+  inject(fault: FaultId | Fault, options?: TargetOptions): Promise<InjectedFault>;
+  /** Reverts every fault that is in force, including those that the lab was started with. */
+  revert(): Promise<void>;
+  /**
+   * Returns the lab to how it started: its faults, its script and provider behaviours, all nodes running, and no cached responses.
+   * Whatever you wrote to MySQL stays.
+   */
+  reset(): Promise<void>;
+  /**
+   * Runs the checks of `aisbf-check diagnose` against the lab. A finding does not make it throw.
+   *
+   * ```ts
+   * const { findings } = await lab.diagnose();
+   * expect(findings).toMatchObject([{ suspects: { node: ['aisbf-2'] } }]);
+   * ```
+   */
+  diagnose(options?: DiagnoseOptions): Promise<Diagnosis>;
+  /**
+   * Returns the API token of an identity.
+   * @param identity in the default lab `ops` (a global token, the default), `admin`, `alice`, `bob` or `probe`
+   */
+  token(identity?: string): string;
+  /**
+   * Returns the base URL and the token for an OpenAI client that calls the cluster through the balancer.
+   * Call it after `inject`: some faults change the balancer's address or the credentials.
+   *
+   * ```ts
+   * const openai = new OpenAI(lab.clientOptions('admin'));
+   * ```
+   * @param identity as for {@link token}; a global token gets `/api/v1`, and a user gets `/api/u/NAME`
+   * @param options `on` names a node to call directly
+   */
+  clientOptions(identity?: string, options?: TargetOptions): ClientOptions;
+  /** Ends every process and container of the lab, and deletes its files. A second call does nothing. */
   stop(): Promise<void>;
+
+  /** The nodes behind the balancer: `aisbf-1` to `aisbf-N` in the default lab. */
+  readonly nodes: readonly LabNode[];
+  /** Returns the node with that id, which may also be the staging node. */
+  node(id: string): LabNode;
+  /** A node of a second environment, which shares the MySQL and Redis servers. */
+  readonly staging: LabNode;
+  /** The load balancer in front of the nodes. */
+  readonly balancer: LabBalancer;
+  /** The shared database server. */
+  readonly mysql: Mariadb;
+  /** The shared Redis server. */
+  readonly redis: RedisServer;
+  /** The fake AI providers: set what they return, make them fail, and read what they received. */
+  readonly upstreams: Upstreams;
+  /** The text of the lab's cluster file, for commands of aisbf-check. Its `${NAME}` variables are in {@link env}. */
+  readonly clusterFile: string;
+  /** The tokens and store URLs that the cluster file refers to, as environment variables. */
+  readonly env: Readonly<Record<string, string>>;
+  /** The cluster's nodes, identities, providers and routes as plain data. */
+  readonly spec: LabSpec;
+  /** Whether the lab runs as local processes or in containers. */
+  readonly engine: EngineName;
+  /** Whether the nodes are fakes or released AISBF. */
+  readonly nodeKind: NodeKindName;
+  /** Whether the nodes behave as released or as documented. */
+  readonly contract: LabContract;
+  /** What only the author of a fault needs. */
+  readonly internals: LabInternals;
 }
 
 /** A fault at a place of a lab. */

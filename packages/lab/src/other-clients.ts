@@ -1,5 +1,4 @@
 import { setInterval } from 'node:timers/promises';
-import { tokenOf } from './files/secrets.js';
 import type { Lab } from './lab.js';
 import { type Reply, send } from './send.js';
 import type { SpecIdentity, SpecRoute } from './spec/spec.js';
@@ -29,7 +28,7 @@ const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
 /** The nth request of all applications, through the balancer as they send it. */
 function callOnce(lab: Lab, { identity, route }: Call, nth: number): Promise<Reply> {
   const { url } = lab.balancer;
-  const token = tokenOf(lab.secrets, identity.id);
+  const token = lab.token(identity.id);
   if (nth % LISTS_EVERY === 0) return send(`${url}/api/models`, { token });
   const path = identity.kind === 'user' ? `/api/u/${identity.username ?? ''}/chat/completions` : '/api/v1/chat/completions';
   const messages = [{ role: 'user', content: `application ${nth % PROMPTS}` }];

@@ -1,5 +1,4 @@
 import { canBind } from 'fake-aisbf/net';
-import { tokenOf } from './files/secrets.js';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
@@ -34,12 +33,12 @@ async function tokenRefusal(node: LabNode, lab: Lab): Promise<string | undefined
   const global = node === lab.staging ? lab.spec.stagingIdentity : lab.spec.identities.find(({ kind }) => kind === 'global');
   const door = `${node.url}${tokenDoor(lab)}`;
   if (global !== undefined) {
-    const accepted = await send(door, { token: tokenOf(lab.secrets, global.id) });
+    const accepted = await send(door, { token: lab.token(global.id) });
     if (accepted.status !== 200) return `the global token of ${global.id} is answered ${accepted.status} ${accepted.text}`;
   }
   const user = lab.spec.identities.find(({ harness }) => harness === true);
   if (user === undefined || node === lab.staging || lab.spec.authentication === false) return undefined;
-  const known = await send(door, { token: tokenOf(lab.secrets, user.id) });
+  const known = await send(door, { token: lab.token(user.id) });
   if (known.status === 403 && known.text.includes('User tokens cannot access')) return undefined;
   return `the token of ${user.id}, a row of MySQL, is answered ${known.status} ${known.text}`;
 }

@@ -6,7 +6,7 @@ import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
 import { LabNotStarted, LabUsageError } from './errors.js';
 import type { Fault } from './faults/define-fault.js';
-import { findFault } from './faults/find-fault.js';
+import { demandEngine, demandNodeKind, findFault } from './faults/find-fault.js';
 import { proveInForce } from './faults/with-faults.js';
 import { makeSecrets } from './files/secrets.js';
 import type { Lab, TargetedFault } from './lab.js';
@@ -55,10 +55,7 @@ function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptR
 async function kindFor(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
   const as = { repair: options.repair ?? false };
   const kind = options.nodeKind === 'real' ? realKind(as) : fakeKind(as);
-  const ours = kind.name === 'real' ? faults.find(({ released }) => !released) : undefined;
-  if (ours !== undefined) {
-    throw new LabUsageError(`Failed to inject ${ours.id}: released nodes cannot show it. Please use --node-kind fake for it.`);
-  }
+  for (const fault of faults) demandNodeKind(fault, kind.name);
   const available = await kind.available(spec);
   if (available !== true) throw new LabNotStarted(`Failed to start the lab: ${available}.`);
   return kind;
@@ -84,12 +81,9 @@ function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindNa
     }
     wanted = 'docker';
   }
-  for (const { id, engine: only } of faults) {
-    if (only === undefined || only === wanted) continue;
-    if (wanted !== 'auto') {
-      throw new LabUsageError(`Failed to inject ${id}: only the ${only} engine can inject it. Please use --engine ${only} for it.`);
-    }
-    wanted = only;
+  for (const fault of faults) {
+    if (wanted === 'auto') wanted = fault.engine ?? 'auto';
+    else demandEngine(fault, wanted);
   }
   return wanted;
 }
@@ -117,14 +111,21 @@ async function settle(lab: RunningLab, faults: readonly TargetedFault[], broken:
 async function settleVaried(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
   await settle(lab, [], false);
   await variation.apply(lab);
+  lab.internals.providerSettings.save();
   for (const fault of faults) await fault.inject();
   for (const fault of faults) await proveInForce(fault);
 }
 
 /**
- * Starts a cluster on this machine, with the faults that are asked for in it and proven in force. Dispose it to end everything it started.
- * @throws LabUsageError for options, faults or places that do not exist (nothing was started then).
- * @throws LabNotStarted if it did not come to stand, or a fault is not in force (everything is gone again then).
+ * Starts an AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. It resolves once every node serves requests.
+ *
+ * ```ts
+ * await using lab = await startLab({ nodes: 2 });
+ * await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
+ * const { findings } = await lab.diagnose();
+ * ```
+ * @throws LabUsageError for an unknown fault, target or option value, before anything starts
+ * @throws LabNotStarted if the lab does not start or a fault is not in force, after everything has been stopped again
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   if (options.variation === undefined) return start(options);
@@ -172,6 +173,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   });
   try {
     if (script.length > 0) await lab.upstreams.script(script);
+    lab.internals.providerSettings.save();
     const faults = wanted.map(({ fault, place: target }) => fault.on(lab, target));
     lab.place(faults);
     await (variation === undefined ? settle(lab, faults, asShippedBroken(options, spec)) : settleVaried(lab, faults, variation));

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { expect } from 'vitest';
 import { z } from 'zod';
 import { releaseName } from '../../../packages/fake-aisbf/src/conformance/releases.js';
-import { tokenOf } from '../../../packages/lab/src/files/secrets.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
 import { type Reply, send } from '../../../packages/lab/src/send.js';
@@ -57,7 +56,7 @@ export class Subject {
   }
 
   token(identity: string): string {
-    return tokenOf(this.lab.secrets, identity);
+    return this.lab.token(identity);
   }
 
   /** `undefined` as: no token. */

@@ -14,6 +14,4 @@ export const ALLOWED: readonly AllowedPhrase[] = [
   { file: 'docs/internals/architecture.md', text: 'In code a test case is a cell', why: 'names the identifier that the source uses' },
   { file: 'docs/internals/bad-targets.md', text: '1. empty body: answered', why: 'quotes the kinds of outcome that a record holds' },
   { file: 'packages/lab/src/start-lab.ts', text: 'disguise', why: 'a key of the options of startLab' },
-  { file: 'packages/fake-aisbf/src/upstreams/control.ts', text: '/heal', why: 'a path between the lab and its providers' },
-  { file: 'packages/lab/src/upstreams/start-upstreams.ts', text: '/heal', why: 'a path between the lab and its providers' },
 ];

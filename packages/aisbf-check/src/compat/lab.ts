@@ -18,9 +18,9 @@ export type Lab = Awaited<ReturnType<LabPackage['startLab']>>;
 /** @deprecated Import it from `aisbf-check-lab`. */
 export type LabOptions = NonNullable<Parameters<LabPackage['startLab']>[0]>;
 /** @deprecated Import it from `aisbf-check-lab`. */
-export type Expected = Lab['expected'][number];
+export type Expected = Lab['internals']['expected'][number];
 /** @deprecated Import it from `aisbf-check-lab`. */
-export type Proof = Awaited<ReturnType<Lab['faults'][number]['prove']>>;
+export type Proof = Awaited<ReturnType<Lab['internals']['startFaults'][number]['prove']>>;
 
 const NAME = 'aisbf-check-lab';
 

@@ -20,7 +20,7 @@ function quoted(value: string): string {
 }
 
 async function writeOwnClusterFile(lab: Lab): Promise<string> {
-  const file = join(lab.warden.dir, 'aisbf-check.yaml');
+  const file = join(lab.internals.warden.dir, 'aisbf-check.yaml');
   await writeFile(file, lab.clusterFile, { mode: PRIVATE });
   return file;
 }
@@ -28,8 +28,8 @@ async function writeOwnClusterFile(lab: Lab): Promise<string> {
 /** Writes the cluster file, an environment file and a login for the `mysql` client, all for the owner's eyes only. */
 export async function writeLabFiles(lab: Lab, userFile?: UserFile): Promise<LabFiles> {
   const clusterFile = await (userFile === undefined ? writeOwnClusterFile(lab) : writeLabClusterFile(lab, userFile));
-  const envFile = join(lab.warden.dir, 'lab.env');
-  const mysqlLogin = join(lab.warden.dir, 'my.cnf');
+  const envFile = join(lab.internals.warden.dir, 'lab.env');
+  const mysqlLogin = join(lab.internals.warden.dir, 'my.cnf');
   // With its variables empty, the user's own file cannot be loaded by a command that names it.
   const emptied = Object.fromEntries((userFile?.variables ?? []).map((name) => [name, '']));
   const env = { ...emptied, ...lab.env, ...playbookVariables(lab), MYSQL_LOGIN: mysqlLogin, AISBF_CHECK_CLUSTER: clusterFile };

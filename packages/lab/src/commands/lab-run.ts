@@ -53,7 +53,7 @@ function untilSignal(): { readonly given: Promise<NodeJS.Signals>; stop(): void 
 }
 
 function describe(lab: Lab, files: LabFiles): void {
-  say(`balancer   ${lab.cluster.current().entry.url}`);
+  say(`balancer   ${lab.internals.cluster.current().entry.url}`);
   for (const node of [...lab.nodes, lab.staging]) say(`${node.spec.name.padEnd(10)} ${node.url}`);
   say(`cluster file      ${files.clusterFile}`);
   say(`In another terminal:  . ${files.envFile} && npx --no-install aisbf-check diagnose`);

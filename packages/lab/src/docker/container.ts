@@ -199,7 +199,10 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     },
     signal: async (name) => void (await container.kill({ signal: name })),
     pause: async () => void (await container.pause()),
-    unpause: async () => void (await container.unpause()),
+    async unpause() {
+      const { State } = await container.inspect();
+      if (State.Paused) await container.unpause();
+    },
     async stop() {
       if (!seen.alive) return;
       const { State } = await container.inspect();

@@ -8,7 +8,7 @@ const HEADER = 'Authorization';
 
 /** What a global token gets at the door that asks for one. */
 async function probeReachability(lab: Lab, url: string): Promise<number> {
-  return (await send(`${url}${tokenDoor(lab)}`, { token: lab.secrets.own })).status;
+  return (await send(`${url}${tokenDoor(lab)}`, { token: lab.internals.secrets.own })).status;
 }
 
 /** The balancer takes the header that tokens come in away. */

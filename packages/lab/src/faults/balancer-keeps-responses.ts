@@ -21,7 +21,7 @@ export const balancerKeepsResponses = defineFault({
     lab.balancer.interpose(undefined);
   },
   async prove({ lab }) {
-    const token = lab.secrets.own;
+    const token = lab.internals.secrets.own;
     const path = `/api/v1/providers?lab=${Date.now()}`;
     for (let read = 0; read < READS; read += 1) await send(`${lab.balancer.url}${path}`, { token });
     const through = (await send(`${lab.balancer.url}${path}`)).status;

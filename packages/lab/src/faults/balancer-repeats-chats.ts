@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { repeatingHop } from '../net/repeating-hop.js';
 import { send } from '../send.js';
@@ -25,7 +24,7 @@ async function callsOfOneChat(lab: Lab, url: string): Promise<number> {
   const [id, provider] = [user?.id ?? '', user?.own?.id ?? ''];
   const before = await lab.upstreams.count(provider);
   await send(`${url}/api/u/${user?.username ?? ''}/chat/completions`, {
-    token: tokenOf(lab.secrets, id),
+    token: lab.token(id),
     json: { model: `user-provider/${provider}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
   // The client has its response, and the second node may still be on its way to the provider.

@@ -42,14 +42,14 @@ function sent(document: ClusterDocument, fronts: readonly Fronted[], sick: strin
 /** Clients ask every node over TLS from now on; the certificate of the one at `place` holds for so many days, the others' for long. */
 export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly Fronted[]> {
   const authority = makeAuthority();
-  const ca = join(lab.warden.dir, `authority-${target}.pem`);
+  const ca = join(lab.internals.warden.dir, `authority-${target}.pem`);
   await writeFile(ca, authority.cert);
   const fronts = await Promise.all(lab.nodes.map((node) => frontOf(node, authority, ca, node.spec.id === target ? daysLeft : GOOD_DAYS)));
-  lab.cluster.put(keyOf(target), (document) => sent(document, fronts, target));
+  lab.internals.cluster.put(keyOf(target), (document) => sent(document, fronts, target));
   return fronts;
 }
 
 export function takeFromTls(lab: Lab, target: string, fronts: readonly Fronted[]): void {
-  lab.cluster.drop(keyOf(target));
+  lab.internals.cluster.drop(keyOf(target));
   for (const { front } of fronts) front.close();
 }

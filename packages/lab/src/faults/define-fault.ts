@@ -107,7 +107,7 @@ export function targetsIn(pair: string): { readonly node: string; readonly provi
 /** Whether a list names a fault, or the one that it is like. */
 export const isAmong = ({ id, like }: Fault, ids: readonly string[]): boolean => ids.some((one) => one === id || one === like);
 
-/** Makes a fault of its record. */
+/** Defines a fault of your own, which `lab.inject` takes in place of an id. */
 export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
   const targets = (spec: LabSpec): readonly string[] => record.targets?.(spec) ?? PLACES[record.at](spec);
   return {
@@ -146,10 +146,11 @@ function targetFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targe
   };
 
   async function prepare(): Promise<void> {
+    lab.internals.activeFaults.add(fault);
     state = await record.starting?.(site);
     const { setup, cluster } = record;
     if (setup !== undefined) for (const node of nodes) node.setup.put(key, (now) => setup(now, site, state));
-    if (cluster !== undefined) lab.cluster.put(key, (now) => cluster(now, site));
+    if (cluster !== undefined) lab.internals.cluster.put(key, (now) => cluster(now, site));
   }
 
   async function finish(): Promise<void> {
@@ -160,12 +161,13 @@ function targetFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targe
   async function revert(): Promise<void> {
     await record.undo?.(site, state);
     for (const node of nodes) node.setup.drop(key);
-    lab.cluster.drop(key);
+    lab.internals.cluster.drop(key);
     await restart();
     state = undefined;
+    lab.internals.activeFaults.delete(fault);
   }
 
-  return {
+  const fault: TargetedFault = {
     id: record.id,
     place: target === '' ? null : target,
     drawn,
@@ -182,4 +184,5 @@ function targetFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targe
     revert,
     heal: revert,
   };
+  return fault;
 }

@@ -13,13 +13,13 @@ const KEY = 'edge-before-balancer';
 
 /** From now on clients reach the balancer through a proxy that behaves so; for them the two are one. */
 export async function putBeforeBalancer(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
-  const edge = await startEdge(endpointOf(lab.cluster.current().entry.url), behaviour);
-  lab.cluster.put(KEY, (document) => ({ ...document, entry: { ...document.entry, url: edge.url } }));
+  const edge = await startEdge(endpointOf(lab.internals.cluster.current().entry.url), behaviour);
+  lab.internals.cluster.put(KEY, (document) => ({ ...document, entry: { ...document.entry, url: edge.url } }));
   return edge;
 }
 
 export async function takeFromBalancer(lab: Lab, edge: Edge | undefined): Promise<void> {
-  lab.cluster.drop(KEY);
+  lab.internals.cluster.drop(KEY);
   await edge?.close();
 }
 

@@ -1,6 +1,6 @@
-import { closest } from 'fastest-levenshtein';
+import { chooseById, didYouMean } from '../choose-by-id.js';
 import { LabUsageError } from '../errors.js';
-import type { FaultRequest } from '../lab-options.js';
+import type { EngineName, FaultRequest, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
 import { knownFaults } from './registry.js';
@@ -9,10 +9,6 @@ export interface FoundFault {
   readonly fault: Fault;
   /** Empty where the fault has no place. */
   readonly place: string;
-}
-
-function didYouMean(given: string, known: readonly string[]): string {
-  return known.length === 0 ? '' : ` Did you mean ${closest(given, [...known])}?`;
 }
 
 /** `ID[:PLACE]`. */
@@ -27,14 +23,16 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
  * @throws LabUsageError for an unknown fault, or a place where it cannot stand; lists the others.
  */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
-  const { id, place: target } = parseRequest(request);
-  const fault = knownFaults.find((one) => one.id === id);
-  if (fault === undefined) {
-    const known = knownFaults.map((one) => one.id);
-    throw new LabUsageError(
-      `Failed to find the fault ${id}: there is none of that name.${didYouMean(id, known)} Please choose one of: ${known.join(', ')}.`,
-    );
-  }
+  const { id, place } = parseRequest(request);
+  return findTarget(chooseById('fault', id, knownFaults), place, spec);
+}
+
+/**
+ * Returns the fault with the given target, or with its default target.
+ * @throws LabUsageError if the fault has no such target in this lab
+ */
+export function findTarget(fault: Fault, target: string | undefined, spec: LabSpec): FoundFault {
+  const { id } = fault;
   if (!fault.isPossible(spec)) {
     throw new LabUsageError(
       `Failed to inject ${id}: this lab lacks an identity, route or provider that it needs. Please start a lab with all of them.`,
@@ -50,4 +48,16 @@ export function findFault(request: FaultRequest | string, spec: LabSpec): FoundF
   if (targets.includes(target)) return { fault, place: target };
   const please = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of: ${targets.join(', ')}.`;
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${please}`);
+}
+
+/** @throws LabUsageError if nodes of that kind cannot show the fault */
+export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): void {
+  if (released || kind !== 'real') return;
+  throw new LabUsageError(`Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it.`);
+}
+
+/** @throws LabUsageError if the fault needs the other engine */
+export function demandEngine({ id, engine: only }: Fault, engine: EngineName): void {
+  if (only === undefined || only === engine) return;
+  throw new LabUsageError(`Failed to inject ${id}: only the ${only} engine can inject it. Please use --engine ${only} for it.`);
 }

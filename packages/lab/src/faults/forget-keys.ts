@@ -6,3 +6,8 @@ export async function forgetKeys({ redis }: Pick<Lab, 'redis'>, prefix: string):
   const keys = Array.isArray(found) ? found.map(String) : [];
   if (keys.length > 0) await redis.command('DEL', ...keys);
 }
+
+/** Deletes the cached responses of every environment, because they would hide a fault. */
+export async function clearResponseCaches(lab: Lab): Promise<void> {
+  for (const { responsePrefix } of Object.values(lab.spec.environments)) await forgetKeys(lab, responsePrefix);
+}

@@ -54,15 +54,15 @@ export const limitCountedPerNode = defineFault<Tokens>({
   setup: limiting,
   async starting({ lab }) {
     const tokens = { limited: await addUser(lab, LIMITED), witness: await addUser(lab, WITNESS) };
-    const file = join(lab.warden.dir, `${KEY}.token`);
+    const file = join(lab.internals.warden.dir, `${KEY}.token`);
     await writeFile(file, tokens.limited);
     const identity = { id: LIMITED, kind: 'user' as const, username: LIMITED, token: { file } };
     const rateLimit = { requests: PER_MINUTE, windowSeconds: 60, counted: 'cluster' as const, identity };
-    lab.cluster.put(`${KEY}/declared`, (document) => ({ ...document, rateLimit }));
+    lab.internals.cluster.put(`${KEY}/declared`, (document) => ({ ...document, rateLimit }));
     return tokens;
   },
   async undo({ lab }) {
-    lab.cluster.drop(`${KEY}/declared`);
+    lab.internals.cluster.drop(`${KEY}/declared`);
     const ours = `SELECT id FROM ${usersOf(lab)} WHERE username IN (?, ?)`;
     await lab.mysql.root(`DELETE FROM ${tokensOf(lab)} WHERE user_id IN (${ours})`, [LIMITED, WITNESS]);
     await lab.mysql.root(`DELETE FROM ${usersOf(lab)} WHERE username IN (?, ?)`, [LIMITED, WITNESS]);

@@ -10,7 +10,7 @@ export interface HeldSessions {
   end(): Promise<void>;
 }
 
-export function heldSessions({ mysql, spec, secrets }: Lab): HeldSessions {
+export function heldSessions({ mysql, spec, internals: { secrets } }: Lab): HeldSessions {
   const held: Connection[] = [];
   return {
     async open(environment) {

@@ -14,7 +14,7 @@ const keyOf = (lab: Lab, provider: string): string => `${lab.spec.environments.p
 
 /** What a node says of its providers; asking makes it look at what the others wrote into the cache, and remember that. */
 async function toldBy(lab: Lab, node: LabNode): Promise<Readonly<Record<string, { readonly status: string }>>> {
-  const { text } = await send(`${node.url}/api/v1/providers/health`, { token: lab.secrets.own });
+  const { text } = await send(`${node.url}/api/v1/providers/health`, { token: lab.internals.secrets.own });
   return healthOf.parse(JSON.parse(text));
 }
 

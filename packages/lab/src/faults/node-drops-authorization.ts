@@ -16,7 +16,8 @@ export const nodeDropsAuthorization = defineFault({
   undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const statusAt = async (base: string): Promise<number> => (await send(`${base}${tokenDoor(lab)}`, { token: lab.secrets.own })).status;
+    const statusAt = async (base: string): Promise<number> =>
+      (await send(`${base}${tokenDoor(lab)}`, { token: lab.internals.secrets.own })).status;
     const [far, near] = [await statusAt(url), await statusAt(`http://${own.host}:${own.port}`)];
     return { inForce: far === 401 && near !== 401, seen: `a good token gets ${far} on the clients' port and ${near} on its own` };
   },

@@ -1,5 +1,4 @@
 import { loggedIn } from '../dashboard.js';
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import type { SpecIdentity } from '../spec/spec.js';
@@ -27,7 +26,7 @@ export const nodeKeepsUserConfig = defineFault({
   async prove({ lab, place: target }) {
     const node = lab.node(target);
     const user = harnessOf(lab);
-    const list = () => send(`${node.url}/api/u/${user.username}/rotations`, { token: tokenOf(lab.secrets, user.id) });
+    const list = () => send(`${node.url}/api/u/${user.username}/rotations`, { token: lab.token(user.id) });
     const first = await list();
     const cookie = await loggedIn(lab, node, user);
     const statements = await watchMysql(lab.mysql, async () => {

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { tokenOf } from '../files/secrets.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
@@ -22,7 +21,7 @@ export const nodeLacksGlobalToken = defineFault<string>({
   async prove({ lab, place: target }) {
     const node = lab.node(target);
     const global = lab.spec.identities.find(({ kind }) => kind === 'global');
-    const token = tokenOf(lab.secrets, global?.id ?? '');
+    const token = lab.token(global?.id ?? '');
     const held = (await fileOf(node, 'aisbf.json')).includes(token);
     const response = await send(`${node.url}/api/rotations`, { token });
     return {

@@ -19,7 +19,7 @@ function twoProviders(lab: Lab): readonly [SpecProvider, SpecProvider] {
 
 async function answeredBy(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
   const { text } = await send(`${node.url}/api/v1/chat/completions`, {
-    token: lab.secrets.own,
+    token: lab.internals.secrets.own,
     json: { model: `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
   return /hello from (\S+)/.exec(text)?.[1] ?? `nobody (${text.slice(0, 60)})`;

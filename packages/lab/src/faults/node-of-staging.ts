@@ -1,4 +1,3 @@
-import { tokenOf } from '../files/secrets.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
@@ -20,8 +19,8 @@ export const nodeOfStaging = defineFault({
   async prove({ lab, place: target }) {
     const { url } = lab.node(target);
     const statusFor = async (token: string): Promise<number> => (await send(`${url}/api/rotations`, { token })).status;
-    const ours = await statusFor(lab.secrets.own);
-    const theirs = await statusFor(tokenOf(lab.secrets, lab.spec.stagingIdentity.id));
+    const ours = await statusFor(lab.internals.secrets.own);
+    const theirs = await statusFor(lab.token(lab.spec.stagingIdentity.id));
     return { inForce: ours === 403 && theirs === 200, seen: `it returns ${ours} to our token and ${theirs} to staging's` };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'node', 'infrastructure', suspect.node(spec, target)),

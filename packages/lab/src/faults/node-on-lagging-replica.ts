@@ -36,7 +36,7 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   ranges: { lagSeconds: [8, 40] },
   nodes: (_spec, target) => [target],
   async starting({ lab, place: target }) {
-    const replica = await lab.secondMysql(lab.node(target), `replica-${target}`);
+    const replica = await lab.internals.secondMysql(lab.node(target), `replica-${target}`);
     await follow(replica.server, lab.mysql);
     return replica;
   },

@@ -14,8 +14,8 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   at: 'node',
   nodes: (_spec, target) => [target],
   async starting({ lab, place: target }) {
-    const clone = await lab.secondMysql(lab.node(target), `clone-${target}`);
-    await clone.server.script(productionSeed(lab.spec, lab.secrets, lab.tables));
+    const clone = await lab.internals.secondMysql(lab.node(target), `clone-${target}`);
+    await clone.server.script(productionSeed(lab.spec, lab.internals.secrets, lab.internals.tables));
     return clone;
   },
   setup(setup, _site, clone) {

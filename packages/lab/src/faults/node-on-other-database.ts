@@ -20,7 +20,7 @@ export const nodeOnOtherDatabase = defineFault<OtherSchema>({
   async starting({ lab, place: target }) {
     const schema = `aisbf_other_${target.replaceAll(/[^a-z0-9]/g, '_')}`;
     const other = { schema, account: schema, password: randomBytes(16).toString('hex') };
-    await lab.mysql.script(schemaSeed(lab.tables, schema, other.account, other.password));
+    await lab.mysql.script(schemaSeed(lab.internals.tables, schema, other.account, other.password));
     return other;
   },
   setup(setup, _site, other) {

@@ -16,7 +16,7 @@ export const nodeOtherVersion = defineFault({
   nodes: (_spec, target) => [target],
   setup: (setup) => ({ ...setup, release: OTHER }),
   async prove({ lab, place: target }) {
-    const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: lab.secrets.own })));
+    const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: lab.internals.secrets.own })));
     const told = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
     const odd = lab.nodes.filter((_, index) => told[index] === OTHER).map(({ spec }) => spec.id);
     return { inForce: isSetApart(target, odd, lab), seen: `the nodes say they are ${told.join(', ')}` };

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { send } from '../send.js';
@@ -41,7 +40,7 @@ async function rowOf(lab: Lab): Promise<Row | undefined> {
 /** The user's first request on that node: from now on the node knows what it sees now. */
 async function serveOnce(lab: Lab, node: LabNode, { user, provider }: Row): Promise<void> {
   await send(`${node.url}/api/u/${user.username}/chat/completions`, {
-    token: tokenOf(lab.secrets, user.id),
+    token: lab.token(user.id),
     json: { model: `user-provider/${provider}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
 }
@@ -75,7 +74,7 @@ export const nodeStaleUserConfig = defineFault<Row>({
     if (found === undefined) return { inForce: false, seen: 'no route leads to a provider of a user' };
     const { user, provider } = found;
     const held = (await rowOf(lab)) !== undefined;
-    const response = await send(`${node.url}/api/u/${user.username}/providers`, { token: tokenOf(lab.secrets, user.id) });
+    const response = await send(`${node.url}/api/u/${user.username}/providers`, { token: lab.token(user.id) });
     const listed = response.text.includes(`"${provider}"`);
     return {
       inForce: held && response.status === 200 && !listed,

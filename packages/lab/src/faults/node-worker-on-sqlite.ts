@@ -1,4 +1,3 @@
-import { tokenOf } from '../files/secrets.js';
 import type { NodeWorker } from '../lab-parts.js';
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
@@ -31,7 +30,7 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   async prove({ lab, place: target }) {
     const node = lab.node(target);
     const user = lab.spec.identities.find(({ kind }) => kind === 'user');
-    const token = tokenOf(lab.secrets, user?.id ?? '');
+    const token = lab.token(user?.id ?? '');
     const statuses: number[] = [];
     for (let turn = 0; turn < TRIES; turn += 1) statuses.push((await send(`${node.url}/api/u/${user?.username}/models`, { token })).status);
     const rejected = statuses.filter((status) => status === 403).length;

@@ -19,7 +19,7 @@ export const nodesAccountRejected = defineFault({
   released: true,
   at: 'none',
   started: ({ lab }) => changePassword(lab, 'changed by somebody'),
-  undo: ({ lab }) => changePassword(lab, lab.secrets.nodes.production),
+  undo: ({ lab }) => changePassword(lab, lab.internals.secrets.nodes.production),
   async prove({ lab }) {
     const refusal = await refusalOf(lab, 'production');
     const isRejected = refusal?.startsWith('Access denied') === true;

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecIdentity, SpecRoute } from '../spec/spec.js';
@@ -60,12 +59,12 @@ export const sameIdTwoTenants = defineFault({
     const [node] = lab.nodes;
     const messages = [{ role: 'user', content: `lab ${randomUUID()}` }];
     await send(`${node?.url}/api/v1/chat/completions`, {
-      token: lab.secrets.own,
+      token: lab.internals.secrets.own,
       json: { model: `rotation/${rotation}`, messages },
     });
     const before = await requestsOfAll(lab);
     const response = await send(`${node?.url}/api/u/${user.username}/chat/completions`, {
-      token: tokenOf(lab.secrets, user.id),
+      token: lab.token(user.id),
       json: { model: `user-rotation/${rotation}`, messages },
     });
     const sent = (await requestsOfAll(lab)) - before;

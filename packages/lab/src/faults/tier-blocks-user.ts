@@ -1,4 +1,3 @@
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { send } from '../send.js';
 import { identityOf } from '../spec/spec.js';
@@ -39,7 +38,7 @@ export const tierBlocksUser = defineFault({
       [username],
     );
     // A path that does not exist: answered 404 once the tier was looked at.
-    const response = await send(`${lab.nodes[0]?.url}/api/u/${username}/nothing-of-that-name`, { token: tokenOf(lab.secrets, target) });
+    const response = await send(`${lab.nodes[0]?.url}/api/u/${username}/nothing-of-that-name`, { token: lab.token(target) });
     return {
       inForce: row !== undefined && response.status === 500,
       seen: `MySQL gives ${target} ${row === undefined ? 'no tier' : `the tier ${String(row['name'])}`}; a path that does not exist gets ${inShort(response)}`,

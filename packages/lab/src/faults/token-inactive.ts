@@ -1,11 +1,10 @@
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
 function setActive(lab: Lab, identity: string, active: 0 | 1): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
-  return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET is_active = ? WHERE token = ?`, [active, tokenOf(lab.secrets, identity)]);
+  return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET is_active = ? WHERE token = ?`, [active, lab.token(identity)]);
 }
 
 /** A user's token was revoked in MySQL, and an app, like the cluster file, still has it. */
@@ -22,7 +21,7 @@ export const tokenInactive = defineFault({
   },
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const token = tokenOf(lab.secrets, target);
+    const token = lab.token(target);
     const [row] = await lab.mysql.root(`SELECT is_active FROM ${schema}.user_api_tokens WHERE token = ?`, [token]);
     const active = Number(row?.['is_active']);
     return { inForce: active === 0, seen: `MySQL holds the token of ${target} with is_active ${active}` };

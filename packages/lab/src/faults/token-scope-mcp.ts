@@ -1,11 +1,10 @@
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
 function setScope(lab: Lab, identity: string, scope: string): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
-  return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET scope = ? WHERE token = ?`, [scope, tokenOf(lab.secrets, identity)]);
+  return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET scope = ? WHERE token = ?`, [scope, lab.token(identity)]);
 }
 
 /** A user's token was made for MCP and is used on the API. */
@@ -22,7 +21,7 @@ export const tokenScopeMcp = defineFault({
   },
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const [row] = await lab.mysql.root(`SELECT scope FROM ${schema}.user_api_tokens WHERE token = ?`, [tokenOf(lab.secrets, target)]);
+    const [row] = await lab.mysql.root(`SELECT scope FROM ${schema}.user_api_tokens WHERE token = ?`, [lab.token(target)]);
     const scope = String(row?.['scope']);
     return { inForce: scope === 'mcp', seen: `MySQL holds the token of ${target} with the scope ${scope}` };
   },

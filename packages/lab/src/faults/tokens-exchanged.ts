@@ -26,7 +26,7 @@ export const tokensExchanged = defineFault({
   },
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const { username, token } = declared(lab.cluster.current(), identityOf(lab.spec, target).name);
+    const { username, token } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const [row] = await lab.mysql.root(
       `SELECT u.username FROM ${schema}.user_api_tokens t JOIN ${schema}.users u ON u.id = t.user_id WHERE t.token = ?`,
       [lab.env[token.replaceAll(/[${}]/g, '')] ?? ''],

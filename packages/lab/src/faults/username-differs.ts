@@ -22,7 +22,7 @@ export const usernameDiffers = defineFault({
     })),
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const { username } = declared(lab.cluster.current(), identityOf(lab.spec, target).name);
+    const { username } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT username FROM ${schema}.users WHERE LOWER(username) = LOWER(?)`, [username ?? '']);
     const held = String(rows[0]?.['username']);
     return { inForce: rows.length === 1 && held !== username, seen: `MySQL holds ${held}, the cluster file says ${username}` };

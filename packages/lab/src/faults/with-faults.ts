@@ -11,9 +11,12 @@ async function proofOf(fault: TargetedFault, isExpected: boolean): ReturnType<Ta
   }
 }
 
-export async function proveInForce(fault: TargetedFault): Promise<void> {
+/** @param others the faults that were in force before, which may hide this one */
+export async function proveInForce(fault: TargetedFault, others: readonly TargetedFault[] = []): Promise<void> {
   const { inForce, seen } = await proofOf(fault, true);
-  if (!inForce) throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${seen}. Please report this.`);
+  if (inForce) return;
+  const advice = others.length === 0 ? 'Please report this' : `Please revert what may hide it: ${others.map(({ id }) => id).join(', ')}`;
+  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${seen}. ${advice}.`);
 }
 
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {

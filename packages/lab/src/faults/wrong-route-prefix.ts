@@ -1,5 +1,4 @@
 import type { ClusterIdentity } from '../files/cluster-document.js';
-import { tokenOf } from '../files/secrets.js';
 import { identityOf } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
 import { declared, editIdentity } from './edit-identity.js';
@@ -20,8 +19,8 @@ export const wrongRoutePrefix = defineFault({
   cluster: (document, { lab, place: target }) => editIdentity(document, identityOf(lab.spec, target).name, theOtherKind),
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
-    const token = tokenOf(lab.secrets, target);
-    const { kind } = declared(lab.cluster.current(), identityOf(lab.spec, target).name);
+    const token = lab.token(target);
+    const { kind } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT id FROM ${schema}.user_api_tokens WHERE token = ?`, [token]);
     const files = await Promise.all(lab.nodes.map((node) => fileOf(node, 'aisbf.json')));
     const global = files.some((file) => file.includes(token));

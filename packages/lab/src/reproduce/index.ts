@@ -1,4 +1,8 @@
 /** For the tests that `aisbf-check reproduce` writes. */
 
-export { findingsOf } from './findings-of.js';
+import { findingsOf as findingsOfLab } from './findings-of.js';
+
 export { labFrom } from './lab-file.js';
+
+/** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
+export const findingsOf = findingsOfLab;

@@ -1,8 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
-import type { Document, Finding } from 'aisbf-check';
+import { allChecks, type Document, type Finding } from 'aisbf-check';
 import { findUpSync } from 'find-up-simple';
+import { withSuspects } from '../api/diagnose.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { Trial } from './search.js';
@@ -10,20 +11,20 @@ import type { Trial } from './search.js';
 const literal = (value: unknown): string => JSON.stringify(value);
 
 /** A test in a project of its own, with the packages and Vitest installed. */
-function testOf({ id, title, culprits }: Finding, { faults }: Trial, checks: readonly string[] | undefined): string {
-  return `// ${faults.join(' with ')}, as \`aisbf-check reproduce\` found it. Needs vitest, aisbf-check and aisbf-check-lab.
-import { startLab } from 'aisbf-check-lab';
-import { findingsOf, labFrom } from 'aisbf-check-lab/reproduce';
-import { expect, test } from 'vitest';
+function testOf(finding: Finding, { faults }: Trial, checks: readonly string[] = []): string {
+  const { id, title, suspects } = withSuspects(finding);
+  // A record may also name the user's own checks, which the lab does not have.
+  const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
+  return `// ${faults.join(' with ')}, as \`aisbf-check reproduce\` found it. ${LAB_FILE} holds the cluster and the fault.
+import { labFrom } from 'aisbf-check/lab/reproduce';
+import { testWithLab } from 'aisbf-check/lab/vitest';
+import { expect } from 'vitest';
 
-test(${literal(title)}, { timeout: 300_000 }, async () => {
-  const lab = await startLab(await labFrom(import.meta.dirname));
-  try {
-    const findings = await findingsOf(lab${checks === undefined ? '' : `, ${literal(checks)}`});
-    expect(findings).toContainEqual(expect.objectContaining(${literal({ id, culprits })}));
-  } finally {
-    await lab.stop();
-  }
+const test = testWithLab(await labFrom(import.meta.dirname));
+
+test(${literal(title)}, async ({ lab }) => {
+  const { findings } = await lab.diagnose(${builtIn.length === 0 ? '' : `{ checks: ${literal(builtIn)} }`});
+  expect(findings).toContainEqual(expect.objectContaining(${literal({ id, suspects })}));
 });
 `;
 }
@@ -67,7 +68,7 @@ A lab that fails as a recorded cluster did: \`${faults.join('` with `')}\`. It h
     npx vitest run repro.test.ts                                         # green as long as the fault is there
     docker compose up -d                                                 # the same in a container: see compose.yaml
 
-It needs \`vitest\`, and the tarballs of aisbf-check and its lab (\`npm run pack\` in a clone). To see a healthy cluster of this shape, remove the fault from \`${LAB_FILE}\`.
+It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, remove the fault from \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
 ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.join('; ')}.\n`}`;

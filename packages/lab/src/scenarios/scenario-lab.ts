@@ -29,7 +29,7 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
 
 async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
-  const file = join(lab.warden.dir, 'scenario.yaml');
+  const file = join(lab.internals.warden.dir, 'scenario.yaml');
   await writeFile(file, lab.clusterFile, { mode: 0o600 });
   return file;
 }

@@ -1,8 +1,7 @@
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
 import { findFault } from '../faults/find-fault.js';
-import { forgetKeys } from '../faults/forget-keys.js';
+import { clearResponseCaches } from '../faults/forget-keys.js';
 import { withFaults } from '../faults/with-faults.js';
-import { tokenOf } from '../files/secrets.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { send } from '../send.js';
@@ -25,13 +24,8 @@ function demandNoDifferences({ path }: Scenario, state: string, differences: rea
   throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
 }
 
-/** A response that an earlier run cached would hide the fault. */
-async function clearResponseCaches(lab: Lab): Promise<void> {
-  for (const { responsePrefix } of Object.values(lab.spec.environments)) await forgetKeys(lab, responsePrefix);
-}
-
 async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
-  const token = tokenOf(lab.secrets, lab.spec.stagingIdentity.id);
+  const token = lab.token(lab.spec.stagingIdentity.id);
   for (const json of stagingChats) {
     const { status, text } = await send(`${lab.staging.url}/api/v1/chat/completions`, { token, json });
     if (status !== 200)

@@ -14,7 +14,7 @@ export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env
 
 /** Runs checks against a lab as a person would: by its cluster file and environment, nothing else. */
 export async function checkLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
-  const file = join(lab.warden.dir, 'checks.yaml');
+  const file = join(lab.internals.warden.dir, 'checks.yaml');
   const document = parseDocument(lab.clusterFile);
   if (observeMs !== undefined) document.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) document.setIn(['budget', 'completions'], completions);

@@ -6,6 +6,7 @@ import {
   type Behaviour,
   type Dialect,
   type ProviderReport,
+  parseBehaviour,
   parseScript,
   portsSchema,
   providerReportSchema,
@@ -17,11 +18,13 @@ import type { Endpoint } from '../net/endpoint.js';
 import { type Child, startChild } from '../process/child.js';
 import { fakeScript } from '../process/package-files.js';
 import type { Warden } from '../process/warden.js';
+import { ProviderSettings } from './provider-settings.js';
 
 /** The providers behind the nodes: one process, a port for each name. */
 export interface Upstreams {
   readonly child: Child;
   endpoint(name: string): Endpoint;
+  /** Makes a provider fail, hang or respond slowly, such as `behave('alpha', { kind: 'status', status: 500 })`. */
   behave(name: string, behaviour: Behaviour): Promise<void>;
   /** The form of every provider's good responses. */
   speak(dialect: Dialect): Promise<void>;
@@ -39,11 +42,15 @@ export interface Upstreams {
   heal(): Promise<void>;
 }
 
+export interface StartedUpstreams extends Upstreams {
+  readonly settings: ProviderSettings;
+}
+
 const READY_TIMEOUT_MS = 30_000;
 const CONTROL_TIMEOUT_MS = 10_000;
 
 /** Starts the process of the providers and waits until all their ports are open. */
-export async function startUpstreams(warden: Warden, names: readonly string[]): Promise<Upstreams> {
+export async function startUpstreams(warden: Warden, names: readonly string[]): Promise<StartedUpstreams> {
   const portsFile = join(warden.dir, 'upstreams.json');
   const child = await startChild({
     name: 'upstreams',
@@ -59,20 +66,22 @@ export async function startUpstreams(warden: Warden, names: readonly string[]): 
   const report = async (name: string): Promise<ProviderReport> =>
     providerReportSchema.parse(JSON.parse(await tell('GET', `/providers/${name}`)));
 
-  const revert = async (): Promise<void> => void (await tell('POST', '/heal'));
+  const settings = new ProviderSettings(tell);
+  const revert = (): Promise<void> => settings.revertBehaviours();
 
   return {
     child,
+    settings,
     endpoint(name) {
       const port = ports.providers[name];
       if (port === undefined)
         throw new Error(`Failed to find provider ${name}: there is no such one. Please choose one of ${names.join(', ')}.`);
       return { host: LOOPBACK, port };
     },
-    behave: async (name, behaviour) => void (await tell('PUT', `/providers/${name}/behaviour`, behaviour)),
-    speak: async (dialect) => void (await tell('PUT', '/dialect', { dialect })),
-    script: async (rules) => void (await tell('PUT', '/script', parseScript(rules, names))),
-    select: async (name, modelId) => void (await tell('PUT', `/providers/${name}/select`, { modelId })),
+    behave: async (name, behaviour) => settings.put(`/providers/${name}/behaviour`, parseBehaviour(behaviour)),
+    speak: async (dialect) => settings.put('/dialect', { dialect }),
+    script: async (rules) => settings.put('/script', parseScript(rules, names)),
+    select: async (name, modelId) => settings.put(`/providers/${name}/select`, { modelId }),
     count: async (name) => (await report(name)).count,
     requests: async (name) => (await report(name)).requests,
     revert,

@@ -41,7 +41,7 @@ function absoluteEntry(entry: unknown, folder: string): unknown {
 /** The user's file with the addresses and secrets of the lab. It is built from a list of keys, so no address of the user's can get into it. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string {
   const { specs, ...keys } = writtenSchema.parse(written);
-  const { identities, allow, convergence } = lab.cluster.current();
+  const { identities, allow, convergence } = lab.internals.cluster.current();
   return stringify({
     ...pick(keys, KEPT_KEYS),
     ...parse(lab.clusterFile),
@@ -62,7 +62,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string 
  */
 export async function writeLabClusterFile(lab: Lab, userFile: UserFile): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
-  const folder = await mkdtemp(join(lab.warden.dir, 'cluster-'));
+  const folder = await mkdtemp(join(lab.internals.warden.dir, 'cluster-'));
   const hasSpecsInPlace = writtenSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
   for (const name of await readdir(userFolder)) {
     const isNeeded = name === OWN_CHECKS || (hasSpecsInPlace && name.toLowerCase() !== FILE_NAME);

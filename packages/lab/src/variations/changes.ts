@@ -9,8 +9,8 @@ import type { Site } from './variation.js';
 /** Edits the cluster file. */
 export function declare({ lab, onRevert }: Site, edit: (document: ClusterDocument) => ClusterDocument): void {
   const key = randomUUID();
-  lab.cluster.put(key, edit);
-  onRevert(() => lab.cluster.drop(key));
+  lab.internals.cluster.put(key, edit);
+  onRevert(() => lab.internals.cluster.drop(key));
 }
 
 type DeclaredNode = ClusterDocument['nodes'][number];

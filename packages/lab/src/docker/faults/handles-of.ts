@@ -3,8 +3,9 @@ import type { DockerHandles } from '../handles.js';
 
 /** What these faults reach for. The lab is refused before it starts where its engine is another. */
 export function handlesOf(lab: Lab): DockerHandles {
-  if (lab.docker === undefined) throw new Error('Failed to reach the containers of the lab: it has none. Please use --engine docker.');
-  return lab.docker;
+  if (lab.internals.docker === undefined)
+    throw new Error('Failed to reach the containers of the lab: it has none. Please use --engine docker.');
+  return lab.internals.docker;
 }
 
 /** What the engine itself says of a node's container. */

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { tokenOf } from '../../files/secrets.js';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 import { tokenDoor } from '../../ready.js';
@@ -9,7 +8,7 @@ import { type Reply, send } from '../../send.js';
 export function probeAsUser(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find(({ harness }) => harness === true) ?? users[0];
-  return send(`${node.url}${tokenDoor(lab)}`, { token: user === undefined ? '' : tokenOf(lab.secrets, user.id) });
+  return send(`${node.url}${tokenDoor(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
 }
 
 export interface ChatOptions {
@@ -29,7 +28,7 @@ export function usualProvider(lab: Lab): { readonly id: string; readonly model: 
 /** One completion of a prompt never asked before, sent to one node, or to the balancer, with a global token of its environment. */
 export function chatOn(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOptions = {}): Promise<Reply> {
   const { id, model } = usualProvider(lab);
-  const token = node === lab.staging ? tokenOf(lab.secrets, lab.spec.stagingIdentity.id) : lab.secrets.own;
+  const token = node === lab.staging ? lab.token(lab.spec.stagingIdentity.id) : lab.internals.secrets.own;
   return send(`${node.url}/api/v1/chat/completions`, {
     ...(options.token === false ? {} : { token }),
     json: { model: options.model ?? `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },

@@ -20,7 +20,7 @@ export async function streamFrom(lab: Lab, url: string): Promise<readonly string
       method: 'POST',
       headers: {
         'content-type': 'application/json',
-        authorization: `Bearer ${lab.secrets.own}`,
+        authorization: `Bearer ${lab.internals.secrets.own}`,
       },
       body: JSON.stringify({ model: streamedModel(lab), stream: true, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] }),
     });

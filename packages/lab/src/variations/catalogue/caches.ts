@@ -46,7 +46,7 @@ export const caches: VariationGroup = {
       id: 'cache-on-second-redis',
       title: 'responses are cached in a Redis of their own',
       async apply(site) {
-        const second = await startRedis(site.lab.warden, { name: 'response-redis' });
+        const second = await startRedis(site.lab.internals.warden, { name: 'response-redis' });
         site.onRevert(second.stop);
         await configureResponseCache(site, { redis_port: second.endpoint.port });
       },

@@ -1,4 +1,3 @@
-import { tokenOf } from '../../files/secrets.js';
 import { BEFORE_ENTRY } from '../fault-families.js';
 import { entryResponds } from '../proofs/responses.js';
 import { servesWithoutOwnBalancer } from '../proofs/upstreams.js';
@@ -77,7 +76,7 @@ export const documented: VariationGroup = {
       title: 'nginx checks each token by a subrequest, and rejects all that it does not know',
       source: 'https://nginx.org/en/docs/http/ngx_http_auth_request_module.html',
       config: ({ lab }) => {
-        const known = [lab.secrets.own, ...lab.spec.identities.map(({ id }) => tokenOf(lab.secrets, id))].join('|');
+        const known = [lab.internals.secrets.own, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
         const auth = `location = /auth { internal; if ($http_authorization !~ "^Bearer (${known})$") { return 401; } return 204; }`;
         return nginx({ locations: `location / { auth_request /auth; ${PASS} } ${auth}` });
       },

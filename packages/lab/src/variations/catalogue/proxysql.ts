@@ -10,7 +10,7 @@ export const proxysql: Variation = {
   title: 'the accounts of the cluster file reach the database through a stand-in for ProxySQL, with a rule that sends `SELECT` to readers',
   source: 'https://proxysql.com/documentation/error-codes',
   async apply(site) {
-    const socket = join(site.lab.warden.dir, 'proxysql.sock');
+    const socket = join(site.lab.internals.warden.dir, 'proxysql.sock');
     const proxy = await startProxysqlStandIn(socket, site.lab.mysql.endpoint);
     site.onRevert(() => proxy[Symbol.dispose]());
     declare(site, (document) => ({
@@ -21,7 +21,7 @@ export const proxysql: Variation = {
   proof: {
     text: `a \`SELECT\` after a \`SET\` that ProxySQL does not track gets error ${LOCKED_TO_HOSTGROUP}`,
     async run({ lab }) {
-      const { url } = lab.cluster.current().mysql;
+      const { url } = lab.internals.cluster.current().mysql;
       const connection = await createConnection(url.replace(/\$\{(\w+)\}/, (_, name: string) => lab.env[name] ?? ''));
       try {
         await connection.query('SET @untracked = 1');

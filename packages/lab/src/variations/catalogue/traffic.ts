@@ -122,7 +122,10 @@ export const traffic: VariationGroup = {
       apply: (site) =>
         declare(site, (document) => ({ ...document, nodes: document.nodes.filter(({ id }) => id !== site.lab.nodes.at(-1)?.spec.name) })),
       says: 'balancer-uses-unknown-upstream',
-      proof: upstreamsGet('some go to a node that is not declared', (counts, lab) => counts.length > lab.cluster.current().nodes.length),
+      proof: upstreamsGet(
+        'some go to a node that is not declared',
+        (counts, lab) => counts.length > lab.internals.cluster.current().nodes.length,
+      ),
     },
     behind('haproxy', {
       id: 'pages-from-one-node',

@@ -26,7 +26,7 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
   proof: {
     text: 'new connections to each node get two different `Allow` headers',
     async run({ lab }) {
-      const counts = await Promise.all(lab.cluster.current().nodes.map(countProcesses));
+      const counts = await Promise.all(lab.internals.cluster.current().nodes.map(countProcesses));
       return { inForce: counts.every((count) => count === WORKERS), seen: `processes by node: ${counts.join(', ')}` };
     },
   },

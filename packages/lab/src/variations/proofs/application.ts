@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { inShort } from '../../faults/observe/chat.js';
-import { tokenOf } from '../../files/secrets.js';
 import type { Lab } from '../../lab.js';
 import { type Reply, type Send, send } from '../../send.js';
 import { identityOf } from '../../spec/spec.js';
@@ -15,7 +14,7 @@ export interface Address {
   readonly tls?: { readonly ca: string };
 }
 
-export const entryOf = (lab: Lab): Address => lab.cluster.current().entry;
+export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().entry;
 
 /** One request as an application's client library sends it. */
 export async function sendAsApplication({ url, host, tls }: Address, path: string, options: Send = {}): Promise<Reply> {
@@ -32,7 +31,7 @@ export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
   for (const { id, model, identities } of lab.spec.routes) {
     const caller = identityOf(lab.spec, identities[0] ?? '');
     const path = caller.username === undefined ? CHAT_PATH : `/api/u/${caller.username}/chat/completions`;
-    const request = { token: tokenOf(lab.secrets, caller.id), json: newChat(model.replace(':', '/')) };
+    const request = { token: lab.token(caller.id), json: newChat(model.replace(':', '/')) };
     const reply = await sendAsApplication(entryOf(lab), path, request);
     if (reply.status !== 200 || !reply.text.includes('"choices"')) failing.push(`${id} gets ${inShort(reply)}`);
   }

@@ -23,7 +23,7 @@ function responds(where: string, addressesOf: (lab: Lab) => readonly Address[], 
   return {
     text: `\`GET ${path}\`${sent.join('')}${withoutToken ? ' without a token' : ''} gets ${status}${has && ` and \`${has}\``} ${where}`,
     async run({ lab }) {
-      const request = { headers, ...(withoutToken ? {} : { token: lab.secrets.own }) };
+      const request = { headers, ...(withoutToken ? {} : { token: lab.internals.secrets.own }) };
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
       return {
         inForce: replies.every((reply) => reply.status === status && wholeText(reply).includes(has)),
@@ -36,7 +36,7 @@ function responds(where: string, addressesOf: (lab: Lab) => readonly Address[], 
 export const entryResponds = (exchange: Exchange): VariationProof => responds('at the entry', (lab) => [entryOf(lab)], exchange);
 
 export const nodesRespond = (exchange: Exchange): VariationProof =>
-  responds('at every node', (lab) => lab.cluster.current().nodes, exchange);
+  responds('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
 
 /** A chat through the entry, and so through a node, has this in its response. */
 export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
@@ -44,7 +44,7 @@ export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stre
     text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,
     async run({ lab }) {
       const json = { ...newChat(`${provider}/chat-model`), stream };
-      const reply = await sendAsApplication(entryOf(lab), CHAT_PATH, { token: lab.secrets.own, json });
+      const reply = await sendAsApplication(entryOf(lab), CHAT_PATH, { token: lab.internals.secrets.own, json });
       return { inForce: reply.status === 200 && pattern.test(reply.text), seen: `${reply.status} ${reply.text.slice(0, 600)}` };
     },
   };

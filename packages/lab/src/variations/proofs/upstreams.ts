@@ -6,7 +6,8 @@ import { entryOf, sendAsApplication } from './application.js';
 /** Four for each node, one after the other. */
 async function series(lab: Lab): Promise<readonly Reply[]> {
   const replies: Reply[] = [];
-  while (replies.length < 4 * lab.nodes.length) replies.push(await sendAsApplication(entryOf(lab), '/', { token: lab.secrets.own }));
+  while (replies.length < 4 * lab.nodes.length)
+    replies.push(await sendAsApplication(entryOf(lab), '/', { token: lab.internals.secrets.own }));
   return replies;
 }
 
@@ -15,7 +16,7 @@ export function upstreamsGet(text: string, holds: (counts: readonly number[], la
   return {
     text: `of a series of requests ${text}`,
     async run({ lab }) {
-      const header = lab.cluster.current().entry.upstreamHeader ?? '';
+      const header = lab.internals.cluster.current().entry.upstreamHeader ?? '';
       const names = (await series(lab)).map(({ headers }) => headers[header]);
       const counts = [...new Set(names)].map((name) => names.filter((one) => one === name).length);
       return { inForce: !names.includes(undefined) && holds(counts, lab), seen: `the upstreams were ${names.join(', ')}` };

@@ -45,7 +45,8 @@ export const IDLE_SECONDS = 2;
 const READY_TIMEOUT_MS = 60_000;
 
 /** Starts a proxy that ends with the variation. */
-export async function startProxy({ lab: { warden }, onRevert }: Site, config: ProxyConfig, upstreams: readonly Upstream[]) {
+export async function startProxy({ lab, onRevert }: Site, config: ProxyConfig, upstreams: readonly Upstream[]) {
+  const { warden } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();
   warden.onRelease(release);

@@ -5,13 +5,13 @@ import type { Site } from '../variation.js';
 import { nginx } from './nginx.js';
 import type { ProxyConfig } from './start-proxy.js';
 
-export const authorityFile = ({ lab }: Site): string => join(lab.warden.dir, 'company-authority.pem');
+export const authorityFile = ({ lab }: Site): string => join(lab.internals.warden.dir, 'company-authority.pem');
 
 /** nginx with a certificate of a company's own authority, which holds for the range `daysLeft`. */
 export async function nginxWithTls(site: Site): Promise<ProxyConfig> {
   const authority = makeAuthority();
   const { cert, key } = authority.issue('aisbf', site.drawn('daysLeft'));
-  const file = join(site.lab.warden.dir, 'company-server.pem');
+  const file = join(site.lab.internals.warden.dir, 'company-server.pem');
   await writeFile(authorityFile(site), authority.cert);
   await writeFile(file, `${cert}${key}`, { mode: 0o600 });
   const server = `ssl_certificate "${file}"; ssl_certificate_key "${file}"; add_header x-scheme $scheme always;`;

@@ -1,0 +1,31 @@
+import type { ClientOptions } from 'fake-aisbf';
+import { chooseById } from '../choose-by-id.js';
+import { declared } from '../faults/edit-identity.js';
+import { tokenOf } from '../files/secrets.js';
+import type { Lab, TargetOptions } from '../lab.js';
+import type { SpecIdentity } from '../spec/spec.js';
+import { parseOptions, targetOptionsSchema } from './options.js';
+
+/** Without an id this is the first global identity, because a global token can call every global route. */
+function findIdentity(identities: readonly SpecIdentity[], id: string | undefined): SpecIdentity {
+  const fallback = identities.find(({ kind }) => kind === 'global') ?? identities[0];
+  return chooseById('identity', id ?? fallback?.id ?? '', identities);
+}
+
+/** Implements {@link Lab.token}. */
+export function identityToken({ spec, internals }: Lab, id: string | undefined): string {
+  const identities = id === undefined ? spec.identities : [...spec.identities, spec.stagingIdentity];
+  return tokenOf(internals.secrets, findIdentity(identities, id).id);
+}
+
+/** Implements {@link Lab.clientOptions}. It reads the cluster file, because faults change the addresses and credentials there. */
+export function clientOptions(lab: Lab, id: string | undefined, options: TargetOptions = {}): ClientOptions {
+  const { on } = parseOptions('clientOptions', targetOptionsSchema, options);
+  const cluster = lab.internals.cluster.current();
+  const { url } = on === undefined ? cluster.entry : chooseById('node', chooseById('node', on, lab.spec.nodes).name, cluster.nodes);
+  const { username, token } = declared(cluster, findIdentity(lab.spec.identities, id).name);
+  return {
+    baseURL: username === undefined ? `${url}/api/v1` : `${url}/api/u/${encodeURIComponent(username)}`,
+    apiKey: token.replace(/^\$\{(\w+)\}$/, (reference, name: string) => lab.env[name] ?? reference),
+  };
+}

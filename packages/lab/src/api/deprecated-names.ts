@@ -1,0 +1,26 @@
+import type { LabInternals } from '../lab-internals.js';
+
+/** The names that earlier versions had directly on the lab. */
+export interface DeprecatedNames {
+  /** @deprecated Use `lab.token(identity)`, or `lab.internals.secrets`. */
+  readonly secrets: LabInternals['secrets'];
+  /** @deprecated Use `lab.internals.warden`. */
+  readonly warden: LabInternals['warden'];
+  /** @deprecated Use `lab.internals.tables`. */
+  readonly tables: LabInternals['tables'];
+  /** @deprecated Use `lab.internals.secondMysql`. */
+  readonly secondMysql: LabInternals['secondMysql'];
+  /** @deprecated Use `lab.internals.docker`. */
+  readonly docker?: NonNullable<LabInternals['docker']>;
+  /** @deprecated Use `lab.internals.cluster`. */
+  readonly cluster: LabInternals['cluster'];
+  /** @deprecated Use `lab.revert()` to revert them, or `lab.internals.startFaults`. */
+  readonly faults: LabInternals['startFaults'];
+  /** @deprecated Use `lab.internals.expected`. */
+  readonly expected: LabInternals['expected'];
+}
+
+export function deprecatedNames(internals: LabInternals): DeprecatedNames {
+  const { secrets, warden, tables, secondMysql, docker, cluster, startFaults, expected } = internals;
+  return { secrets, warden, tables, secondMysql, ...(docker === undefined ? {} : { docker }), cluster, faults: startFaults, expected };
+}

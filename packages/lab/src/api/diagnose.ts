@@ -1,0 +1,41 @@
+import type { Finding } from 'aisbf-check';
+import { groupBy, mapValues } from 'es-toolkit';
+import { z } from 'zod';
+import { chooseById } from '../choose-by-id.js';
+import { LabUsageError } from '../errors.js';
+import type { Lab } from '../lab.js';
+import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
+import { parseOptions } from './options.js';
+
+const optionsSchema = z.strictObject({
+  checks: z.array(z.string()).min(1).optional(),
+  observeMs: z.number().nonnegative().optional(),
+  record: z.string().optional(),
+});
+
+/** The checker is loaded on first use, so that a lab also runs without it. */
+async function loadChecker() {
+  try {
+    const [{ allChecks }, { checkLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
+    return { allChecks, checkLab };
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new LabUsageError(`Failed to load aisbf-check: ${why}. Please install it beside the lab.`, { cause });
+  }
+}
+
+/** Adds the finding's suspects, grouped by their kind. */
+export function withSuspects(finding: Finding): LabFinding {
+  const byKind = groupBy(finding.culprits, ({ factor }) => factor);
+  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level }) => level)) };
+}
+
+/** Implements {@link Lab.diagnose}. */
+export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
+  const { checks: ids, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
+  const { allChecks, checkLab } = await loadChecker();
+  const wanted = ids?.map((id) => chooseById('check', id, allChecks));
+  const checks = wanted && allChecks.filter((check) => wanted.includes(check));
+  const { document } = await checkLab(lab, { checks, observeMs, record });
+  return { ...document, findings: document.findings.map(withSuspects) };
+}

@@ -1,0 +1,18 @@
+import { z } from 'zod';
+import { LabUsageError } from '../errors.js';
+
+export const targetOptionsSchema = z.strictObject({ on: z.string().optional() });
+
+/**
+ * Validates the options of a method. Test runners do not check types, and a misspelt key would silently select the default.
+ * @throws LabUsageError
+ */
+export function parseOptions<Schema extends z.ZodObject>(method: string, schema: Schema, options: unknown): z.infer<Schema> {
+  const parsed = schema.safeParse(options);
+  if (parsed.success) return parsed.data;
+  const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+  const keys = Object.keys(schema.shape).join(', ');
+  throw new LabUsageError(`Failed to read the options of ${method}: ${problems}. Please pass an object of the form { ${keys} }.`, {
+    cause: parsed.error,
+  });
+}

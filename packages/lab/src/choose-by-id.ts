@@ -1,0 +1,21 @@
+import { closest } from 'fastest-levenshtein';
+import { LabUsageError } from './errors.js';
+
+/** Returns a sentence that names the nearest known word, with a leading space; it is empty if no word is known. */
+export function didYouMean(given: string, known: readonly string[]): string {
+  return known.length === 0 ? '' : ` Did you mean ${closest(given, [...known])}?`;
+}
+
+/**
+ * Returns the item that a user named.
+ * @param kind what the items are, for the message
+ * @throws LabUsageError that names the nearest id and lists all of them
+ */
+export function chooseById<T extends { readonly id: string }>(kind: string, id: string, items: readonly T[]): T {
+  const found = items.find((item) => item.id === id);
+  if (found !== undefined) return found;
+  const ids = items.map((item) => item.id);
+  throw new LabUsageError(
+    `Failed to find the ${kind} ${id}: there is none of that name.${didYouMean(String(id), ids)} Please choose one of: ${ids.join(', ')}.`,
+  );
+}

@@ -1,0 +1,54 @@
+import { type TestAPI, test, vi } from 'vitest';
+import { LabUsageError } from '../errors.js';
+import type { Lab } from '../lab.js';
+import type { LabOptions } from '../lab-options.js';
+import { SharedLab } from './shared-lab.js';
+
+export interface LabTestOptions extends LabOptions {
+  /** The time limit of the tests and hooks in this file, in milliseconds. It includes the start of the lab. The default is 5 minutes. */
+  readonly timeoutMs?: number;
+}
+
+export interface LabFixtures {
+  /** The lab of this test file. Each test gets it in the state in which it started. */
+  lab: Lab;
+}
+
+const DEFAULT_TIMEOUT_MS = 300_000;
+
+/**
+ * Returns Vitest's `test` with the fixture `lab`. The lab starts with the first test that uses it and stops after the file's last test.
+ * Faults are reverted after each test, whether it passed or failed.
+ *
+ * ```ts
+ * const test = testWithLab({ nodes: 2 });
+ *
+ * test('my client survives a failing node', async ({ lab }) => {
+ *   await lab.inject('node-errors', { on: 'aisbf-2' });
+ * });
+ * ```
+ */
+export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
+  // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.
+  vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
+  return test.extend<LabFixtures & { sharedLab: SharedLab }>({
+    sharedLab: [
+      // biome-ignore lint/correctness/noEmptyPattern: Vitest reads the dependencies of a fixture from this pattern.
+      async ({}, use) => {
+        await using shared = new SharedLab(options);
+        await use(shared);
+      },
+      { scope: 'file' },
+    ],
+    async lab({ sharedLab, task }, use) {
+      if (task.concurrent === true) {
+        throw new LabUsageError(
+          'Failed to share the lab: concurrent tests would see and revert the faults of each other. Please run them in sequence, or call startLab in each.',
+        );
+      }
+      const lab = await sharedLab.next();
+      await use(lab);
+      await lab.revert();
+    },
+  });
+}
