@@ -129,9 +129,10 @@ it('a node whose name leads to no address is looked up, not asked', () => {
 
 describe('the scenarios', () => {
   it('show every finding of the catalogue but those that no rule makes', () => {
-    // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, and those of specs in tests/specs-runner.
+    // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/specs-runner,
+    // and those of `gate --against` in changes/against.
     const general =
-      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*)$/;
+      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|configuration-differs|environments-share-store|comparison-incomplete)$/;
     // Pages that name themselves have a test of their own.
     const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...pageRules.map(({ id }) => id)]);
     expect(Object.keys(catalogue).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
