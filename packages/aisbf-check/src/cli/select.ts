@@ -10,6 +10,7 @@ import { leavesCases } from '../probe/plan.js';
 import type { Narrowed } from '../record/scope-of-run.js';
 import { type RunChecksOptions, selectionOf } from '../run/run-checks.js';
 import { selectedSpecs } from '../specs/select-specs.js';
+import { checksByShortForm } from '../specs/short-forms.js';
 import { UsageError } from './exit-codes.js';
 import type { SelectionOptions } from './run-options.js';
 
@@ -30,15 +31,17 @@ function demandKnown(kind: string, wanted: readonly string[] | undefined, known:
 }
 
 /** Returns the names of the specs that `--spec` and `--tag` select. */
-function specNames({ specs = [] }: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
+function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
+  const { specs = [], file: clusterFile } = cluster;
+  const known = [...[...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile })), ...specs];
   const names = wanted?.flatMap((word) => {
-    const inFile = specs.filter(({ file }) => resolve(file) === resolve(word)).map(({ name }) => name);
+    const inFile = known.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
     return inFile.length > 0 ? inFile : [word];
   });
   demandKnown(
     'spec',
     names,
-    specs.map(({ name }) => name),
+    known.map(({ name }) => name),
   );
   demandKnown('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
   return selectedSpecs(specs, { specs: names, tags });

@@ -1,7 +1,7 @@
 import type { Allowance } from '../model/effect.js';
 import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
-import type { Spec } from '../model/spec.js';
+import type { ShortForm, Spec } from '../model/spec.js';
 
 /** TLS settings of one node or of the balancer; paths are resolved against the cluster file's folder. */
 export interface Tls {
@@ -268,6 +268,8 @@ export interface Cluster {
   readonly consistency: readonly ConsistencyItem[];
   /** The specs of all files that the cluster file names. It is left out if the file has no `specs` key. */
   readonly specs?: readonly Spec[];
+  /** Where the routes and consistency items are written. It is present whenever `specs` is. */
+  readonly shortForms?: readonly ShortForm[];
   readonly limits: Limits;
   readonly allow: readonly Allowance[];
   /** Check ids that must be evaluated; left out: all that can pass with what is allowed. */

@@ -84,7 +84,8 @@ export async function loadCluster(
   const { cluster, hasSpecs } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
   if (!hasSpecs) return cluster;
   const { loadSpecs } = await import('../specs/file/load-specs.js');
-  return { ...cluster, specs: await loadSpecs(path, source, cluster, warn) };
+  const { readShortForms } = await import('../specs/file/read-short-forms.js');
+  return { ...cluster, specs: await loadSpecs(path, source, cluster, warn), shortForms: readShortForms(path, source, cluster) };
 }
 
 /**

@@ -162,3 +162,9 @@ export interface Spec {
   /** True allows the spec to list the models of a user other than the test user, which freezes that user's configuration on a released node. */
   readonly mayFreezeConfig?: true;
 }
+
+/** An entry of `routes` or `consistency`, as reports list it among the specs. Its name is `route ID` or `consistency ID`. */
+export interface ShortForm extends Pick<Spec, 'name' | 'file' | 'at' | 'tags' | 'severity'> {
+  /** The position of each key that states an expectation. */
+  readonly keys: Readonly<Record<string, SourceLocation>>;
+}

@@ -3,6 +3,7 @@ import type { Check, CheckContext, Cost } from '../checks/core/check.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Planned } from '../record/events.js';
+import { specNameOf } from '../specs/short-forms.js';
 import type { PlannedCase } from './collect.js';
 import { contractRequests, declaredContract, judgesTokens } from './decide.js';
 import { wordsOf } from './error-codes.js';
@@ -28,11 +29,12 @@ export interface Plan {
 }
 
 const fieldOf = (testCase: TestCase, name: string): string | undefined => {
+  if (name === 'spec') return specNameOf(testCase);
   const fields: Readonly<Record<string, string | undefined>> = { ...testCase };
   return fields[name];
 };
 
-/** Whether a selection wants that test case. Names are those of {@link TestCase}: `check`, `node`, `identity`, `route`, `entry`, `part`. */
+/** Whether a selection wants that test case. Its keys are `spec` and the fields of {@link TestCase}. */
 export function selects(selection: Selection | undefined, testCase: TestCase): boolean {
   return Object.entries(selection ?? {}).every(([name, wanted]) => {
     const value = fieldOf(testCase, name);

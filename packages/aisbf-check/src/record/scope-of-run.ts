@@ -35,10 +35,10 @@ function specWords(names: readonly string[]): readonly string[] {
 export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
   // Which of its test cases are repeated follows from that record.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
-  const { check, part, ...others } = selection ?? {};
+  const { check, spec, ...others } = selection ?? {};
   return [
-    ...(part === undefined ? [] : specWords(part)),
-    ...(check === undefined || part !== undefined
+    ...(spec === undefined ? [] : specWords(spec)),
+    ...(check === undefined || spec !== undefined
       ? []
       : checkWords(
           check,

@@ -2,14 +2,14 @@ import type { TestCase } from 'junit-report-builder';
 import { casesOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
-import type { Spec } from '../model/spec.js';
+import type { SourceLocation, Spec } from '../model/spec.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Document } from './document.js';
 import { renderFinding, waivedWords } from './finding-text.js';
 import { newJUnit } from './junit-builder.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
-import { specDataOf, specOf } from './specs/spec-cases.js';
+import { specDataOf, specOf, specOrShortFormOf } from './specs/spec-cases.js';
 import { caseFailure, failureText } from './specs/spec-failures.js';
 import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
@@ -61,12 +61,19 @@ function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestRes
   else if (status !== 'pass') skipWithReason(testCase, reason);
 }
 
+function setPosition(testCase: TestCase, file: string, { line }: SourceLocation): void {
+  testCase.file(file);
+  onBuild(testCase, (element) => element.att('line', line));
+}
+
 function fill(testCase: TestCase, judged: JudgedCase, view: RunView): void {
   const { verdict } = judged;
   const decisive = verdict.evidence[0] === undefined ? undefined : view.seen.get(verdict.evidence[0]);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   fillResult(testCase, verdict, verdict.reason);
+  const shortForm = specOrShortFormOf(judged, view);
+  if (shortForm !== undefined) setPosition(testCase, shortForm.file, caseFailure(judged, view)?.at ?? shortForm.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
@@ -76,8 +83,8 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   const { id, cell, verdict } = judged;
   const failure = caseFailure(judged, view);
   testCase.className(spec.file).name(specTestName(cell));
-  testCase.file(failure?.file ?? spec.file).time((specDataOf(verdict).latencyMs ?? 0) / 1000);
-  onBuild(testCase, (element) => element.att('line', (failure?.at ?? spec.at).line));
+  setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
+  testCase.time((specDataOf(verdict).latencyMs ?? 0) / 1000);
   // Properties on thousands of passed tests would make the file several times as slow to build. Their names say the same.
   const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
   for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);

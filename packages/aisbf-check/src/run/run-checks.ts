@@ -24,7 +24,7 @@ import { timeLimit } from '../probe/time-limit.js';
 import type { RunEvent, RunRecord } from '../record/events.js';
 import { KeptRecord } from '../record/kept-record.js';
 import type { Assessment } from '../report/assessment.js';
-import { selectedSpecs } from '../specs/select-specs.js';
+import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { greenResults } from './green-results.js';
 
 export interface RunChecksOptions {
@@ -147,11 +147,12 @@ export const allowing = (cluster: Cluster, allow: readonly Allowance[] = []): Cl
 /** What the run was narrowed to, for the record: it says what is required of the result. */
 export function selectionOf(options: RunChecksOptions): Selection | undefined {
   const { cluster, checks, skipped = [], nodes, routes, identities } = options;
-  const part = selectedSpecs(typeof cluster === 'object' ? cluster.specs : undefined, options);
+  const loaded = typeof cluster === 'object' ? cluster : undefined;
+  const spec = selectedSpecs(loaded?.specs, options);
   const hasAll = checks === undefined || (skipped.length === 0 && allChecks.every((one) => checks.includes(one)));
   const selectedChecks = hasAll ? undefined : checks.map(({ id }) => id);
-  const check = part === undefined ? selectedChecks : [SPECS_CHECK];
-  const wanted = Object.entries({ check, node: nodes, route: routes, identity: identities, part });
+  const check = spec === undefined ? selectedChecks : checksOfSpecs(loaded, spec);
+  const wanted = Object.entries({ check, node: nodes, route: routes, identity: identities, spec });
   const fields = wanted.flatMap(([name, ids]) => (ids === undefined ? [] : [[name, ids] as const]));
   return fields.length === 0 ? undefined : Object.fromEntries(fields);
 }

@@ -1,4 +1,7 @@
-import type { Spec } from '../model/spec.js';
+import { uniq } from 'es-toolkit';
+import type { Cluster } from '../cluster-file/cluster.js';
+import { SPECS_CHECK, type Spec } from '../model/spec.js';
+import { checksByShortForm } from './short-forms.js';
 
 export interface SpecFilter {
   readonly specs?: readonly string[] | undefined;
@@ -10,4 +13,11 @@ export function selectedSpecs(all: readonly Spec[] | undefined, { specs, tags }:
   if (tags === undefined) return specs;
   const tagged = (all ?? []).filter((spec) => spec.tags.some((tag) => tags.includes(tag))).map(({ name }) => name);
   return specs === undefined ? tagged : tagged.filter((name) => specs.includes(name));
+}
+
+/** Returns the checks that run the specs and short forms of these names. */
+export function checksOfSpecs(cluster: Cluster | undefined, names: readonly string[]): readonly string[] {
+  const checks = uniq(names.flatMap((name) => (cluster && checksByShortForm(cluster).get(name)) ?? SPECS_CHECK));
+  // An empty list would select every check.
+  return checks.length === 0 ? [SPECS_CHECK] : checks;
 }

@@ -57,7 +57,7 @@ function runFrom(vantage?: string): RunRecord {
       instead(http({ node: 'aisbf-2', path: '/api/Zeppelin' }), answered(200, { version: '2' })),
     ],
   });
-  return { ...record, started: { ...record.started, selection: { part: specs.map(({ name }) => name) } } };
+  return { ...record, started: { ...record.started, selection: { spec: specs.map(({ name }) => name) } } };
 }
 
 function resultsOf(record: RunRecord) {

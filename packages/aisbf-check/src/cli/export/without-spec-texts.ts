@@ -72,7 +72,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const names = new Set(specs.map(({ name }) => name));
   const withoutName = (id: string): string => (names.has(id) ? alias.spec(id) : id);
   const cluster = {
-    ...started.cluster,
+    ...omit(started.cluster, ['shortForms']),
     specs: specs.map((spec) => anonymousSpec(spec, alias)),
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,

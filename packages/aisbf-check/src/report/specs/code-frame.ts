@@ -1,4 +1,4 @@
-import type { SourceLocation, Spec } from '../../model/spec.js';
+import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 
 /** A spec in flow style or JSON can stand on one very long line. */
 const MAX_LINE_LENGTH = 110;
@@ -21,9 +21,10 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
  * Shows the line that failed, below the first lines of its spec and of its step. The lines come from the record, because the file may have
  * changed since the run, or be on another machine. An export has no lines, and so no frame.
  */
-export function codeFrame(spec: Spec, failed: SourceLocation): string | undefined {
+export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
   if (failed.text === '') return undefined;
-  const step = [...spec.steps, ...spec.cleanup].findLast(({ at }) => at.line <= failed.line)?.at;
+  const steps = 'steps' in spec ? [...spec.steps, ...spec.cleanup] : [];
+  const step = steps.findLast(({ at }) => at.line <= failed.line)?.at;
   const above = [spec.at, ...(step === undefined || step.line <= spec.at.line ? [] : [step])].filter(({ line }) => line < failed.line);
   const width = String(failed.line).length;
   const row = (mark: string, number: string, text: string): string => `${mark} ${number.padStart(width)} | ${text}`.trimEnd();

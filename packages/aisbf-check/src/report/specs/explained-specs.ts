@@ -2,7 +2,7 @@ import { uniq } from 'es-toolkit';
 import type { Cause } from '../../diagnose/diagnosis.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
-import { casesBySpec } from './spec-cases.js';
+import { casesBySpec, isSpecCase } from './spec-cases.js';
 
 interface Explained {
   readonly findings: readonly Finding[];
@@ -12,7 +12,7 @@ interface Explained {
 /** Gives each finding the names of the specs that it explains. */
 export function withExplainedSpecs<T extends Explained>(diagnosis: T, view: RunView): T {
   const notPassed = casesBySpec(view).flatMap(({ spec, cases }) =>
-    cases.filter(({ verdict }) => verdict.status !== 'pass').map(({ id }) => [id, spec.name] as const),
+    cases.filter((testCase) => isSpecCase(testCase) && testCase.verdict.status !== 'pass').map(({ id }) => [id, spec.name] as const),
   );
   if (notPassed.length === 0) return diagnosis;
   const specOfCase = new Map(notPassed);

@@ -1,8 +1,9 @@
-import { casesOf, groupedBy, isMap } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { groupedBy, isMap } from '../../diagnose/look.js';
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
 import { oncePer } from '../../model/once.js';
-import { SPECS_CHECK, type Spec } from '../../model/spec.js';
+import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { Json, TestResult } from '../../model/test-result.js';
+import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
 
@@ -16,19 +17,39 @@ const specsByName = oncePer(
 export const specOf = (testCase: JudgedCase, view: RunView): Spec | undefined =>
   isSpecCase(testCase) ? specsByName(view).get(testCase.cell.part ?? '') : undefined;
 
+const shortFormsByName = oncePer(
+  (view: RunView): ReadonlyMap<string, ShortForm> =>
+    new Map([view, ...(view.vantages ?? [])].flatMap(({ ctx }) => ctx.cluster.shortForms ?? []).map((form) => [form.name, form])),
+);
+
+/** Returns the spec, route or consistency item that a test case belongs to, if the record says where it is written. */
+export function specOrShortFormOf(testCase: JudgedCase, view: RunView): Spec | ShortForm | undefined {
+  if (isSpecCase(testCase)) return specOf(testCase, view);
+  const shortForms = shortFormsByName(view);
+  return shortForms.size === 0 ? undefined : shortForms.get(declaredSpecNameOf(view.ctx.cluster, testCase.cell) ?? '');
+}
+
 export interface SpecCases {
-  readonly spec: Spec;
+  readonly spec: Spec | ShortForm;
   readonly cases: readonly JudgedCase[];
 }
 
-/** The specs that have test cases in this run, in the order of their files. */
+/** The specs that have test cases in this run, in the order of their files, and then the short forms. */
 export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
-  const byName = groupedBy(casesOf(view, SPECS_CHECK), ({ cell }) => cell.part ?? '');
-  return [...specsByName(view).values()].flatMap((spec) => {
+  const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
+  const byName = groupedBy(all.length === 0 ? [] : view.cells, (testCase) => specOrShortFormOf(testCase, view)?.name ?? '');
+  return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];
   });
 });
+
+/** Returns the position of the expectation that a test did not meet, or else that of its spec. */
+export function failedAt(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
+  if ('keys' in spec) return spec.keys[failedKeyOf(cell, verdict.data['unmet']) ?? ''] ?? spec.at;
+  const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
+  return line === undefined ? spec.at : { line, column, text: sourceLine };
+}
 
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');

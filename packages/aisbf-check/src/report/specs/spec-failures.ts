@@ -1,15 +1,15 @@
-import { groupedBy } from '../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { SourceLocation, Spec } from '../../model/spec.js';
+import { groupedBy } from '../../diagnose/look.js';
+import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
-import { casesBySpec, specDataOf, specOf } from './spec-cases.js';
+import { casesBySpec, failedAt, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
 /** Tests of one spec that failed, or have no result, at the same place in its file. */
 export interface SpecFailure {
-  readonly spec: Spec;
+  readonly spec: Spec | ShortForm;
   /** The test whose values and command are shown. */
   readonly first: JudgedCase;
   readonly cases: readonly JudgedCase[];
@@ -38,7 +38,8 @@ const MAX_TEXT_LENGTH = 1_000;
  * @param separately true gives each test an entry of its own
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
-  const keyOf = ({ id, verdict: { code, data } }: JudgedCase): string => (separately ? id : `${code} ${data['line']} ${data['column']}`);
+  const keyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
+    separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
   return (['fail', 'unknown'] as const).flatMap((status) =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
       const withStatus = cases.filter(({ verdict }) => verdict.status === status);
@@ -62,8 +63,8 @@ function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] 
 }
 
 export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
-  const { file = spec.file, line, column = 1, sourceLine = '', expected, received } = specDataOf(first.verdict);
-  const at = line === undefined ? spec.at : { line, column, text: sourceLine };
+  const { file = spec.file, expected, received } = specDataOf(first.verdict);
+  const at = failedAt(spec, first);
   const { reason } = first.verdict;
   const isReasonRedundant = reason === `expected ${expected}, got ${received}`;
   return {
@@ -84,7 +85,7 @@ export function failureDetails({ spec, first, cases }: SpecFailure, view: RunVie
 /** The details of one test; undefined unless it belongs to a spec, and failed or has no result. */
 export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
   const { status } = testCase.verdict;
-  const spec = status === 'fail' || status === 'unknown' ? specOf(testCase, view) : undefined;
+  const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(testCase, view) : undefined;
   return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
 }
 

@@ -1,8 +1,9 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
-import type { ResultStatus } from '../../model/test-result.js';
+import type { ShortForm, Spec } from '../../model/spec.js';
+import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
-import { casesBySpec, specDataOf } from './spec-cases.js';
+import { casesBySpec, failedAt, specDataOf } from './spec-cases.js';
 
 /** The result of one spec on one target, as one identity. */
 export interface SpecTestSummary {
@@ -41,11 +42,19 @@ export interface SpecSummary {
   readonly tests: readonly SpecTestSummary[];
 }
 
-function testSummary({ id, cell: { node, entry, identity, vantage }, verdict }: JudgedCase): SpecTestSummary {
+function durationOf({ evidence: [decisive = ''] }: TestResult, { seen }: RunView): number | undefined {
+  const durationMs = seen.get(decisive)?.durationMs;
+  return durationMs === undefined ? undefined : Math.round(durationMs);
+}
+
+function testSummary(spec: Spec | ShortForm, testCase: JudgedCase, view: RunView): SpecTestSummary {
+  const { id, verdict } = testCase;
+  const { node, entry, identity, vantage } = testCase.cell;
   const { status, reason, flaky, data } = verdict;
-  const { file, line, column, expected, received, latencyMs, convergedAfterMs } = specDataOf(verdict);
+  const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(verdict);
+  const { line, column } = failedAt(spec, testCase);
+  const latencyMs = 'steps' in spec ? specDataOf(verdict).latencyMs : durationOf(verdict, view);
   const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
-  const hasFailure = status === 'fail' && file !== undefined && line !== undefined && column !== undefined;
   return {
     id,
     ...(node === undefined ? {} : { node }),
@@ -58,7 +67,7 @@ function testSummary({ id, cell: { node, entry, identity, vantage }, verdict }: 
     ...(flaky === true ? { flaky } : {}),
     ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),
     ...(convergedAfterMs === undefined ? {} : { convergedAfterMs }),
-    ...(hasFailure
+    ...(status === 'fail'
       ? {
           failure: { file, line, column, ...(expected === undefined ? {} : { expected }), ...(received === undefined ? {} : { received }) },
         }
@@ -68,12 +77,12 @@ function testSummary({ id, cell: { node, entry, identity, vantage }, verdict }: 
 
 /** The `specs` list of the document. */
 export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
-  casesBySpec(view).map(({ spec: { name, file, at, tags, severity }, cases }) => ({
-    name,
-    file,
-    line: at.line,
-    tags,
-    severity,
+  casesBySpec(view).map(({ spec, cases }) => ({
+    name: spec.name,
+    file: spec.file,
+    line: spec.at.line,
+    tags: spec.tags,
+    severity: spec.severity,
     status: mergeStatuses(cases.map(({ verdict }) => verdict.status)) ?? 'not-applicable',
-    tests: cases.map(testSummary),
+    tests: cases.map((testCase) => testSummary(spec, testCase, view)),
   }));

@@ -11,7 +11,7 @@ import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedWords } from '../../report/finding-text.js';
 import { isSpecCase, specOf } from '../../report/specs/spec-cases.js';
-import { failureDetails } from '../../report/specs/spec-failures.js';
+import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { caseDetails } from './allure-details.js';
 import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
@@ -70,8 +70,10 @@ export class CaseOutcomes {
     const excuse = this.options.excusesChecks === true && result.status !== 'pass' ? this.#excuseFor(judged) : undefined;
     if (excuse !== undefined) return { state: 'skipped', message: terminalText(`${excuse}: ${result.reason}`) };
     const [decisive] = judged.verdict.evidence;
+    const failure = caseFailure(judged, this.assessment.view);
     return {
       ...plainOutcome(result),
+      ...(failure && this.#sourceOf(failure)),
       durationMs: decisive === undefined ? undefined : this.assessment.view.seen.get(decisive)?.durationMs,
     };
   }
@@ -84,14 +86,20 @@ export class CaseOutcomes {
     if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
     const excuse = this.#excuseFor(judged, spec);
     if (excuse !== undefined) return { state: 'skipped', message: `${terminalText(excuse)}: ${reason}` };
-    const { file, at, frame, command } = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
+    const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
-      message: withRepeatCommand(status === 'fail' ? reason : `no result: ${reason}`, command),
-      position: { file: resolve(file), line: at.line, column: at.column },
-      codeFrame: this.options.withCodeFrame === true ? frame : undefined,
+      message: withRepeatCommand(status === 'fail' ? reason : `no result: ${reason}`, failure.command),
+      ...this.#sourceOf(failure),
       diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
       durationMs,
+    };
+  }
+
+  #sourceOf({ file, at, frame }: FailureDetails): Pick<TestOutcome, 'position' | 'codeFrame'> {
+    return {
+      position: { file: resolve(file), line: at.line, column: at.column },
+      codeFrame: this.options.withCodeFrame === true ? frame : undefined,
     };
   }
 

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
+import { checksByShortForm } from '../short-forms.js';
 import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
 import { type Defaults, readDefaults } from './read-defaults.js';
@@ -57,7 +58,8 @@ export class SpecCollector {
   private register(spec: Spec, name: Field, eachNames: readonly string[]): void {
     this.limits.countLoaded(spec);
     const first = this.byName.get(spec.name);
-    if (first === undefined) this.byName.set(spec.name, spec);
+    if (checksByShortForm(this.cluster).has(spec.name)) name.fail(`${spec.name} of the cluster file has the same name`);
+    else if (first === undefined) this.byName.set(spec.name, spec);
     else if (eachNames.length > 0 && first.file === spec.file && first.at.line === spec.at.line) {
       const variables = eachNames.map((variable) => `{{${variable}}}`).join(', ');
       name.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);

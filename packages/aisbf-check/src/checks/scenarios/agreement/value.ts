@@ -1,10 +1,9 @@
-import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
 import { isBefore, lacksVersion, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
 import { oncePer } from '../../../model/once.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { Json } from '../../../model/test-result.js';
+import { applyExpression } from '../../../specs/expect/jmespath.js';
 import type { CheckContext } from '../../core/check.js';
-import type { PlainJson } from '../../core/json.js';
 import { toJson } from '../../core/json.js';
 import { end, type Judging } from '../../core/judging.js';
 import { identityOf } from '../../core/nodes.js';
@@ -14,32 +13,13 @@ import { asIdentity, asNobody, getRequest, toNode } from '../../probes/http.js';
 import { bodyOf, type Reading, readerOf } from '../endpoint.js';
 import type { AgreementItem } from './items.js';
 
-type Expression = ReturnType<typeof compile>;
-
-/** Such texts JavaScript sorts by code point, as JMESPath does. */
-const isPlainText = (value: unknown): value is string => typeof value === 'string' && !/[\ud800-\udfff]/.test(value);
-
-/** What a JMESPath expression gives. The library compares texts sign by sign, which takes seconds for the ids of thousands of models. */
-export function project(expression: Expression, json: PlainJson): unknown {
-  const [listed, ...others] = expression.type === 'Function' && expression.name === 'sort' ? expression.children : [];
-  if (listed === undefined || others.length > 0) return TreeInterpreter.search(expression, json);
-  const list: unknown = TreeInterpreter.search(listed, json);
-  return Array.isArray(list) && list.every(isPlainText) ? list.toSorted() : TreeInterpreter.search(expression, json);
-}
-
-/** Parsed once, not once for each node. @throws where it is no JMESPath */
-const expressionOf = oncePer(({ project = '@' }: AgreementItem['item']) => compile(project));
-
 /** What the item keeps of a response. Ends the test case where its projection cannot be applied. */
 function projected(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
   if (item.project === undefined) return toJson(json);
-  try {
-    return toJson(project(expressionOf(item), toJson(json)));
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    const reason = `the projection of ${item.id} cannot be applied to the response: ${why}`;
-    return end(fail('garbage', reason, evidence, { status: 200 }));
-  }
+  const projection = applyExpression(item.project, json);
+  if ('value' in projection) return projection.value;
+  const reason = `the projection of ${item.id} cannot be applied to the response: ${projection.error}`;
+  return end(fail('garbage', reason, evidence, { status: 200 }));
 }
 
 function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'providers' }: AgreementItem): Judging<Bearer> {

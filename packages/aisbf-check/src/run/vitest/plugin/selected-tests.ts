@@ -1,10 +1,12 @@
 import { resolve } from 'node:path';
-import { groupBy } from 'es-toolkit';
+import { groupBy, uniq } from 'es-toolkit';
 import { possibleContracts } from '../../../cli/select.js';
+import { groupedBy } from '../../../diagnose/look.js';
 import { type CaseId, caseId } from '../../../model/case-id.js';
-import { SPECS_CHECK, type Spec } from '../../../model/spec.js';
+import { type SourceLocation, SPECS_CHECK, type Spec } from '../../../model/spec.js';
 import type { TestCase } from '../../../model/test-case.js';
 import { terminalText } from '../../../report/terminal-text.js';
+import { checksByShortForm, consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
 import type { Subject } from '../../run-checks.js';
 import { specTestName } from '../test-names.js';
 import type { SelectedFile } from './protocol.js';
@@ -15,6 +17,7 @@ export interface ListedSpec {
   readonly spec?: Spec;
   /** The absolute path of its file. */
   readonly file: string;
+  readonly at: SourceLocation | undefined;
   readonly name: string;
   readonly tests: readonly { readonly id: CaseId; readonly name: string }[];
 }
@@ -26,42 +29,32 @@ function casesOf({ cluster, checks }: Subject, ids: readonly string[]): readonly
   return ids.flatMap((id) => checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined)?.cells(ctx) ?? []);
 }
 
-function listShortForms(subject: Subject, file: string): readonly ListedSpec[] {
-  const { routes, consistency } = subject.cluster;
-  const routeCases = casesOf(subject, ['route-matrix', 'latency', 'cost', 'streaming']);
-  const consistencyCases = casesOf(subject, ['consistency']);
-  const routeSuites = routes.map(({ id, expect, identities }) => ({
-    name: `route ${id}`,
-    // The check `streaming` also tries routes that do not demand it.
-    tests: routeCases
-      .filter(({ check, route }) => route === id && (check !== 'streaming' || expect.streaming === true))
-      .map((testCase) => {
-        const aspect = testCase.check === 'route-matrix' ? [] : [testCase.check];
-        const part = testCase.part === undefined ? [] : [`(${testCase.part})`];
-        return { id: caseId(testCase), name: [...aspect, ...part, specTestName(testCase, { identities })].join(' ') };
-      }),
-  }));
-  const consistencySuites = consistency.map(({ id }) => ({
-    name: `consistency ${id}`,
-    tests: consistencyCases
-      .filter(({ part }) => part === id)
-      .map((testCase) => ({ id: caseId(testCase), name: specTestName(testCase, { identities: [] }) })),
-  }));
-  return [...routeSuites, ...consistencySuites].map((suite) => ({ ...suite, file }));
+function testName(testCase: TestCase, identities: readonly string[]): string {
+  const { check, part } = testCase;
+  const aspect = ['latency', 'cost', 'streaming'].includes(check) ? [check, ...(part === undefined ? [] : [`(${part})`])] : [];
+  return [...aspect, specTestName(testCase, { identities })].join(' ');
 }
 
 /** Lists the specs that have a test. A spec for a draining node has none, and Vitest fails an empty suite. */
 export function listSpecs(subject: Subject, clusterFile: string): readonly ListedSpec[] {
-  const { specs = [] } = subject.cluster;
-  const bySpec = new Map<string | undefined, TestCase[]>(specs.map(({ name }) => [name, []]));
-  for (const testCase of casesOf(subject, [SPECS_CHECK])) bySpec.get(testCase.part)?.push(testCase);
-  const listed = specs.map((spec) => ({
-    spec,
-    file: resolve(spec.file),
-    name: terminalText(spec.name),
-    tests: (bySpec.get(spec.name) ?? []).map((testCase) => ({ id: caseId(testCase), name: specTestName(testCase, spec) })),
-  }));
-  return [...listShortForms(subject, clusterFile), ...listed].filter(({ tests }) => tests.length > 0);
+  const { cluster } = subject;
+  const checks = uniq([...[...checksByShortForm(cluster).values()].flat(), SPECS_CHECK]);
+  const casesByName = groupedBy(casesOf(subject, checks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
+  const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
+  const list = (name: string, identities: readonly string[]) => ({
+    name: terminalText(name),
+    tests: (casesByName.get(name) ?? []).map((testCase) => ({ id: caseId(testCase), name: testName(testCase, identities) })),
+  });
+  const listShortForm = (name: string, identities: readonly string[]) => ({
+    ...list(name, identities),
+    file: clusterFile,
+    at: positions.get(name),
+  });
+  return [
+    ...cluster.routes.map(({ id, identities }) => listShortForm(routeSpecName(id), identities)),
+    ...cluster.consistency.map(({ id }) => listShortForm(consistencySpecName(id), [])),
+    ...(cluster.specs ?? []).map((spec) => ({ ...list(spec.name, spec.identities), spec, file: resolve(spec.file), at: spec.at })),
+  ].filter(({ tests }) => tests.length > 0);
 }
 
 /** Applies Vitest's filters as Vitest will, and keeps the specs that have a test left. They are in the order of the files. */
@@ -69,7 +62,7 @@ export function selectTests(specs: readonly ListedSpec[], files: readonly Select
   const byFile = groupBy(specs, ({ file }) => file);
   return files.flatMap(({ file, namePattern, lines = [] }) =>
     (byFile[file] ?? []).flatMap((listed) => {
-      if (lines.length > 0 && !lines.some((line) => line === listed.spec?.at.line)) return [];
+      if (lines.length > 0 && !lines.some((line) => line === listed.at?.line)) return [];
       const tests = listed.tests.filter(({ name }) => namePattern === undefined || `${listed.name} ${name}`.search(namePattern) >= 0);
       return tests.length === 0 ? [] : [{ ...listed, tests }];
     }),

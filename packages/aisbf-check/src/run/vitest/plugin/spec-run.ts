@@ -40,7 +40,6 @@ function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: reado
   return {
     checks: included,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    // This option excludes all other checks, and so the short forms.
     specs: !isWhole && names.length === selected.length ? names : undefined,
   };
 }
@@ -71,9 +70,9 @@ function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | un
 function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOutcomes): FileTests['specs'] {
   return specs
     .filter((listed) => listed.file === file)
-    .map(({ spec, name, tests }) => ({
+    .map(({ spec, name, at, tests }) => ({
       name,
-      location: spec && { line: spec.at.line, column: spec.at.column },
+      location: at && { line: at.line, column: at.column },
       tests: tests.map((listedTest) => ({ ...listedTest, outcome: outcomeOf(listedTest.id, spec === undefined, outcomes) })),
     }));
 }

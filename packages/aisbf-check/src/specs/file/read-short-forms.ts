@@ -1,0 +1,27 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { YamlSource } from '../../cluster-file/yaml-source.js';
+import type { ShortForm } from '../../model/spec.js';
+import { consistencySpecName, routeSpecName } from '../short-forms.js';
+import { Field } from './field.js';
+import { displayPath } from './find-spec-files.js';
+import { SpecSource } from './spec-source.js';
+
+function shortFormOf(name: string, item: Field, expectations: Field): ShortForm {
+  const keys = Object.fromEntries(expectations.keys.map((key) => [key, expectations.get(key).location]));
+  return { name, file: item.source.file, at: item.location, tags: [], severity: 'error', keys };
+}
+
+/** Finds where each route and consistency item stands in the cluster file. */
+export function readShortForms(clusterFile: string, yaml: YamlSource, { routes, consistency }: Cluster): readonly ShortForm[] {
+  const root = new Field(new SpecSource(displayPath(clusterFile), yaml), [], yaml.value);
+  return [
+    ...routes.map(({ id }, index) => {
+      const route = root.get('routes').get(index);
+      return shortFormOf(routeSpecName(id), route, route.get('expect'));
+    }),
+    ...consistency.map(({ id }, index) => {
+      const item = root.get('consistency').get(index);
+      return shortFormOf(consistencySpecName(id), item, item);
+    }),
+  ];
+}
