@@ -77,3 +77,9 @@ test.each([[{ specs: ['b'] }], [{ tags: ['quick'] }]])('%o sends only what the s
   expect(received.map(({ url }) => url)).toEqual(['/b', '/b', '/b']);
   expect(exitCode).toBe(0);
 });
+
+test('a spec does not pass if one of its steps has no node to run on', async () => {
+  const spec = '- { name: a, steps: [{ request: GET /a }, { on: others, request: GET /b }] }';
+  const { results } = await runSpecs(spec, () => ({}), { nodeIds: ['n1'] });
+  expect(results).toMatchObject([{ status: 'not-applicable', reason: 'the step at line 1 has no node to run on' }]);
+});

@@ -46,16 +46,16 @@ interface Options extends RunChecksOptions {
   /** More lines of the cluster file. */
   readonly clusterKeys?: string;
   readonly environment?: string;
+  readonly nodeIds?: readonly string[];
 }
 
 /** Runs a spec file against three HTTP servers, and demands that the record gives the same results again. */
 export async function runSpecs(
   specFile: string,
   respond: Respond,
-  { clusterKeys = '', environment = 'staging', ...options }: Options = {},
+  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], ...options }: Options = {},
 ) {
   const received: Received[] = [];
-  const ids = ['n1', 'n2', 'n3'];
   const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-specs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

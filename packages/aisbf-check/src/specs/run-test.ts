@@ -52,7 +52,9 @@ function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   // The first problem decides. A passed test keeps the data of its last chat, which name the provider.
   const decisive =
     results.find(({ status }) => status !== 'pass') ?? results.findLast(({ factors }) => factors !== undefined) ?? results[0];
-  if (decisive === undefined) return notApplicable('inconclusive', 'the spec has no step with a target');
+  const untested = steps.find(({ step, calls: sent }) => sent.length === 0 && test.spec.steps.includes(step))?.step;
+  if (decisive === undefined || (decisive.status === 'pass' && untested !== undefined))
+    return notApplicable('inconclusive', `the step at line ${(untested ?? test.spec).at.line} has no node to run on`);
   const failedProviders = uniq(calls.flatMap(({ data }) => data.failedProviders ?? []));
   return {
     ...decisive,

@@ -1,5 +1,5 @@
-import { groupedBy, isMap } from '../../diagnose/look.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { groupedBy, isMap } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { Json, TestResult } from '../../model/test-result.js';

@@ -1,5 +1,5 @@
-import { groupedBy } from '../../diagnose/look.js';
-import type { JudgedCase, RunView } from '../../diagnose/rule.js';
+import { groupedBy } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
