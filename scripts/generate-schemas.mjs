@@ -1,12 +1,31 @@
 // Part of `npm run build`: the JSON Schemas that ship with the packages, from the zod schemas that read and write the real things.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { createJiti } from 'jiti';
 import { z } from 'zod';
+import { importSources } from './build/import-sources.mjs';
 
-const jiti = createJiti(import.meta.url, { fsCache: false });
 const folder = (name) => new URL(`../packages/${name}/`, import.meta.url);
-const source = (name, of = 'aisbf-check') => jiti.import(fileURLToPath(new URL(`src/${name}.ts`, folder(of))));
+
+const {
+  clusterFileSchema,
+  withShortForms,
+  specDefinitions,
+  specFileJsonSchema,
+  documentSchema,
+  alertSchema,
+  fleetFileSchema,
+  sharedLeaves,
+  fleetDocumentSchema,
+} = await importSources([
+  'packages/aisbf-check/src/cluster-file/cluster-schema',
+  'packages/aisbf-check/src/cluster-file/short-forms',
+  'packages/aisbf-check/src/specs/file/editor-schema',
+  'packages/aisbf-check/src/report/document-schema',
+  'packages/nightly/src/alerts/alert-schema',
+  'packages/nightly/src/fleet/fleet-file-schema',
+  'packages/aisbf-check/src/cluster-file/configuration-file',
+  'packages/nightly/src/fleet/fleet-document-schema',
+]);
 
 function write(name, schema, meta) {
   const out = new URL('schema/', folder(meta.of ?? 'aisbf-check'));
@@ -16,9 +35,6 @@ function write(name, schema, meta) {
   writeFileSync(fileURLToPath(new URL(name, out)), `${JSON.stringify(document, null, 2)}\n`);
 }
 
-const { clusterFileSchema } = await source('cluster-file/cluster-schema');
-const { withShortForms } = await source('cluster-file/short-forms');
-const { specDefinitions, specFileJsonSchema } = await source('specs/file/editor-schema');
 write('cluster.schema.json', clusterFileSchema(), {
   widen: (schema) => ({ ...withShortForms(schema), definitions: { ...schema.definitions, ...specDefinitions() } }),
   io: 'input',
@@ -31,14 +47,12 @@ write('specs.schema.json', z.unknown(), {
   id: 'aisbf-check/schema/specs.json',
   title: 'Spec file of aisbf-check',
 });
-const { documentSchema } = await source('report/document-schema');
 write('document.schema.json', documentSchema, {
   io: 'output',
   id: 'aisbf-check/schema/document.json',
   title: 'What aisbf-check diagnose, gate and judge print with --json',
 });
 
-const { alertSchema } = await source('alerts/alert-schema', 'nightly');
 write('alert.schema.json', alertSchema, {
   of: 'nightly',
   io: 'output',
@@ -46,8 +60,6 @@ write('alert.schema.json', alertSchema, {
   title: 'What the webhook of notify: gets',
 });
 
-const { fleetFileSchema } = await source('fleet/fleet-file-schema', 'nightly');
-const { sharedLeaves } = await source('cluster-file/configuration-file');
 write(
   'fleet.schema.json',
   fleetFileSchema(sharedLeaves({ env: {}, folder: '.', readFile: () => '' }), () => []),
@@ -58,7 +70,6 @@ write(
     title: 'Fleet file of aisbf-check',
   },
 );
-const { fleetDocumentSchema } = await source('fleet/fleet-document-schema', 'nightly');
 write('fleet-document.schema.json', fleetDocumentSchema, {
   of: 'nightly',
   io: 'output',
