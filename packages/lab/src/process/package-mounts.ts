@@ -3,11 +3,11 @@ import path from 'node:path';
 import { releasesFolder } from 'fake-aisbf/releases';
 import { fakeFolder } from './package-files.js';
 
-/** The folder that holds the packages which the fake node uses; not its own where it is itself installed as a package. */
+/** The outermost `node_modules` with the fake node's dependencies. An inner one would lack the links by which pnpm connects them. */
 function packagesFolder(root: string): string {
   const file = createRequire(path.join(root, 'package.json')).resolve('node-sqlite3-wasm');
   const marker = `${path.sep}node_modules${path.sep}`;
-  return file.slice(0, file.lastIndexOf(marker) + marker.length - 1);
+  return file.slice(0, file.indexOf(marker) + marker.length - 1);
 }
 
 /** What a container must see to run a fake node; under the same paths, so that nothing is told twice. */
