@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 export class ReportError extends Error {}
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const allure = join(root, 'node_modules', 'allure', 'cli.js');
+const allure = join(root, 'tools', 'test-deps', 'node_modules', 'allure', 'cli.js');
 const STATUSES = ['passed', 'failed', 'broken', 'skipped'];
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));

@@ -170,9 +170,12 @@ const LAB_ENTRIES = [
 /** Packages that stay ones: what is loaded now and then, and what has files beside its code. */
 const LEFT = {
   'fake-aisbf': ['execa', 'node-sqlite3-wasm'],
-  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'testcontainers', 'vitest'],
+  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'vitest'],
   nightly: ['@aws-sdk/client-s3', 'aisbf-check', 'node-sqlite3-wasm'],
 };
+
+/** Testcontainers depends on ssh2, which tries to load these and works without them. */
+const NATIVE_ADDONS = /^cpu-features$|\.node$/;
 
 /**
  * Puts the modules that tsc made together, with the packages that they start with.
@@ -185,7 +188,12 @@ async function bundleMade(name, entries) {
     platform: 'node',
     // The fake providers keep a copy of msw. The handlers that users pass to their server must come from the user's own.
     external: (id, importer) =>
-      (isBare(id) && LEFT[name].includes(packageOf(id))) || (id === 'msw' && importer === join(made, 'msw', 'index.js')),
+      NATIVE_ADDONS.test(id) ||
+      (isBare(id) && LEFT[name].includes(packageOf(id))) ||
+      (id === 'msw' && importer === join(made, 'msw', 'index.js')),
+    makeAbsoluteExternalsRelative: false,
+    // Some CommonJS dependencies of Testcontainers read `__dirname` when they load.
+    transform: { define: { __dirname: 'import.meta.dirname' } },
     plugins: [releases, undiciParts],
   });
   const { output } = await bundle.generate({ format: 'esm', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js' });
@@ -256,5 +264,6 @@ writeForwardingModules(out);
 tsc('lab');
 writeLicenses('lab', await bundleMade('lab', LAB_ENTRIES));
 markOptional(join(folder('lab'), 'dist', 'api', 'diagnosis.d.ts'), 'aisbf-check');
+for (const file of ['connect', 'ready-when']) markOptional(join(folder('lab'), 'dist', 'docker', `${file}.d.ts`), 'testcontainers');
 tsc('nightly');
 writeLicenses('nightly', await bundleMade('nightly', ['commands/index', 'fleet/cluster-process', 'history/store']));

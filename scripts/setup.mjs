@@ -47,13 +47,15 @@ function once(name, value, work) {
   writeFileSync(file, value);
 }
 
-function packages() {
+/** Installs the lock file of a folder, unless that was done since the file last changed. */
+function packages(stamp, folder, ...options) {
+  const cwd = join(root, folder);
   const lock = createHash('sha256')
-    .update(readFileSync(join(root, 'package-lock.json')))
+    .update(readFileSync(join(cwd, 'package-lock.json')))
     .digest('hex');
-  once('packages', lock, () => {
-    talk('setup: installing npm packages (npm ci)');
-    if (spawnNpm(['ci', '--no-fund', '--no-audit'], { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
+  once(stamp, lock, () => {
+    talk(`setup: installing npm packages (npm ci${folder === '.' ? '' : ` in ${folder}`})`);
+    if (spawnNpm(['ci', '--no-fund', '--no-audit', ...options], { cwd, stdio: ['ignore', 2, 2] }).status !== 0) {
       throw new SetupError(
         'Failed to install npm packages: npm ci ended with an error, see above. Please check that the package registry is reachable.',
       );
@@ -98,7 +100,8 @@ function build() {
 /** Everything a command of the README needs. Throws an Error made for a person. */
 export function setup() {
   checkNode();
-  packages();
+  packages('packages', '.');
+  packages('test-deps', 'tools/test-deps', '--ignore-scripts');
   programs();
   build();
 }

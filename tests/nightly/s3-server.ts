@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import S3rver from 's3rver';
+import { S3rver } from '../../tools/test-deps/s3rver.js';
 
 /** A server that speaks the protocol of S3 and knows one account. */
 export interface S3Server extends AsyncDisposable {

@@ -71,7 +71,7 @@ test('holds what it needs and nothing of its making', () => {
 test.each(['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'] as const)(
   '%s: every entry point has its code and its types',
   async (name) => {
-    const local = { cwd: root, preferLocal: true };
+    const local = { cwd: join(root, 'tools', 'test-deps'), preferLocal: true };
     await execa('publint', ['--strict', tarballs[name]], local);
     await execa('attw', [tarballs[name], '--profile', 'esm-only'], local);
   },
