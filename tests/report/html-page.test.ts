@@ -65,8 +65,19 @@ test.skipIf(browser === undefined)(
     const runs = [night('01', false), night('02', true), night('03', false)];
     expect(episodesOf(runs)).toHaveLength(1);
     const flaky = { testCase: 'route-matrix/n1/-/-/-/-', runs: 9, failures: 4, changes: 5, lastPassed: null, lastFailed: null };
-    const section = await historySection(runs, [flaky], new Date('2026-12-03T04:00:00Z'), 30);
+    const section = await historySection(runs, [flaky], 30);
     const page = (await readFile(join(place.folder, 'page.html'), 'utf8')).replace('<h2>Checks</h2>', () => `${section}<h2>Checks</h2>`);
     for (const isDark of [false, true]) expect(await violationsOn(page, place.folder, isDark)).toEqual({ isDark, cut: [], violations: [] });
   },
 );
+
+test('failing checks come first, and the timeline has a legend', async () => {
+  await using place = await aWorkspace();
+  await place.run('judge', record, '--report', 'html=page.html');
+  const page = await readFile(join(place.folder, 'page.html'), 'utf8');
+  const [, grid = ''] = /<table class="grid">.*?<tbody>(.*?)<\/tbody>/s.exec(page) ?? [];
+  const rowsFail = grid.split('</tr>').map((row) => row.includes('class="fail"'));
+  expect(rowsFail[0]).toBe(true);
+  expect(rowsFail.lastIndexOf(true)).toBe(rowsFail.indexOf(false) - 1);
+  expect(page).toContain('<span class="swatch fail"></span>no response');
+});

@@ -44,7 +44,7 @@ async function remember({ record, checks, result }: Kept, options: RunCommandOpt
   const since = daysBefore(io.now(), DAYS);
   const { id } = store.seriesOf(subjectOfRun(result.view.record, checks));
   const flaky = store.failedCases(id, since).filter(isFlaky);
-  return [await historySection(store.runs(id, since), flaky, io.now(), DAYS)];
+  return [await historySection(store.runs(id, since), flaky, DAYS)];
 }
 
 /** Diagnoses a cluster, and keeps and tells what came of it. Ends with the exit code of `diagnose`. */

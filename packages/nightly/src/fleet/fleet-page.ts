@@ -24,7 +24,7 @@ function causeSection(cause: FleetCause, at: number): Markup {
     ['explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`],
   ];
   const rows = fields.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
-  return html`<article class="${kind}" id="cause-${at + 1}"><h2><span class="${kind === 'warning' ? 'warning' : 'fail'}">#${at + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;
+  return html`<article class="${kind}" id="cause-${at + 1}"><h2><span class="${kind}">#${at + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;
 }
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {

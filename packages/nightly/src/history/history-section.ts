@@ -1,51 +1,53 @@
-import { periodOf, plural, readableCaseId } from 'aisbf-check/commands';
-import { groupBy } from 'es-toolkit';
+import { durationText, periodOf, plural, readableCaseId } from 'aisbf-check/commands';
+import { colourLegend } from 'aisbf-check/runs';
+import { groupBy, sortBy } from 'es-toolkit';
 import { html } from 'hono/html';
-import { DAY_MS } from './days.js';
 import { type DatedRun, type Episode, episodesOf } from './episodes.js';
 import { type CaseRecord, shareOf } from './flakiness.js';
 import { stateOf } from './history-text.js';
 
 type Markup = ReturnType<typeof html>;
 
-const HOUR_MS = 60 * 60 * 1_000;
 const WIDTH = 360;
 const HEIGHT = 20;
+/** Fewer runs leave room on the left, so that their bars stay narrow. */
+const MIN_SLOTS = 30;
 const MAX_CASES = 10;
 
 const MAX_CHANGES = 50;
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
-/** `3 days`, `5 hours`: in the largest unit that fits. */
-export function spanText(fromIso: string, toIso: string): string {
-  const hours = Math.max(1, Math.round((Date.parse(toIso) - Date.parse(fromIso)) / HOUR_MS));
-  return hours < 24 ? plural(hours, 'hour') : plural(Math.round(hours / 24), 'day');
+const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
+
+/** What a run says about a finding, by the class that colours its bar. */
+const MEANINGS = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
+
+function colourOf({ findings, isWhole }: DatedRun, fingerprint: string): keyof typeof MEANINGS {
+  const found = findings.find((finding) => finding.fingerprint === fingerprint);
+  if (found === undefined) return isWhole ? 'pass' : 'unknown';
+  return found.isWaived ? 'waived' : 'fail';
 }
 
-/** A bar for each run with the finding, over all days. */
-function barsOf(fingerprint: string, title: string, runs: readonly DatedRun[], from: number, days: number): Markup {
-  const width = WIDTH / days;
-  const bars = runs.map(({ at, findings }) => {
-    const found = findings.find((finding) => finding.fingerprint === fingerprint);
-    const [kind, words] =
-      found === undefined
-        ? (['pass', 'not found'] as const)
-        : found.isWaived
-          ? (['unknown', 'waived'] as const)
-          : (['fail', 'found'] as const);
-    const height = found === undefined ? 4 : HEIGHT - 2;
-    const x = Math.max(0, (Date.parse(at) - from) / DAY_MS) * width;
-    return html`<rect class="${kind}" x="${x.toFixed(1)}" y="${HEIGHT - 1 - height}" width="${Math.max(2, width - 2).toFixed(1)}" height="${height}"><title>${at.slice(0, 10)}: ${words}</title></rect>`;
+const isFound = (colour: keyof typeof MEANINGS): boolean => colour === 'fail' || colour === 'waived';
+
+/** A bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise hide each other. */
+function barsOf({ fingerprint, title }: Episode, runs: readonly DatedRun[]): Markup {
+  const slot = WIDTH / Math.max(MIN_SLOTS, runs.length);
+  const bars = runs.map((run, index) => {
+    const colour = colourOf(run, fingerprint);
+    const height = isFound(colour) ? HEIGHT - 2 : 4;
+    const x = WIDTH - (runs.length - index) * slot;
+    return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${HEIGHT - 1 - height}" width="${Math.max(1, 0.8 * slot).toFixed(2)}" height="${height}"><title>${run.at.slice(0, 19).replace('T', ' ')} UTC: ${MEANINGS[colour]}</title></rect>`;
   });
-  const count = runs.filter(({ findings }) => findings.some((finding) => finding.fingerprint === fingerprint)).length;
+  const count = runs.filter((run) => isFound(colourOf(run, fingerprint))).length;
   return html`<svg class="bars" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
 }
 
 /** The longest time that the failure can have been there before a run found it. */
 function detectedIn({ from }: Episode, runs: readonly DatedRun[]): string {
   const before = runs.findLast(({ at }) => at < from);
-  return before === undefined ? '' : `within ${spanText(before.at, from)}`;
+  return before === undefined ? '' : `within ${timeBetween(before.at, from)}`;
 }
 
 /** What changed about its suspects when the finding began. */
@@ -63,13 +65,20 @@ function changesTable(runs: readonly DatedRun[]): Markup {
   return html`<h3>${plural(all.length, 'change')} in the cluster${cut}</h3><div class="scroll" tabindex="0" role="region" aria-label="Changes in the cluster"><table><thead><tr><th scope="col">change</th><th scope="col">when</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
-function rowOf(episodes: readonly Episode[], runs: readonly DatedRun[], from: number, days: number): Markup {
+/** Open errors come first, then open warnings, waived findings and resolved ones. */
+function rankOf({ until, isWaived, severity }: Episode): number {
+  if (until !== null) return 3;
+  if (isWaived) return 2;
+  return severity === 'warning' ? 1 : 0;
+}
+
+function rowOf(episodes: readonly Episode[], runs: readonly DatedRun[]): Markup {
   const [latest] = episodes;
   if (latest === undefined) return html``;
   const last = runs.at(-1)?.at ?? '';
-  const resolved = latest.until === null ? '' : `after ${spanText(latest.from, latest.until)}`;
+  const resolved = latest.until === null ? '' : `after ${timeBetween(latest.from, latest.until)}`;
   const times = episodes.length === 1 ? '' : `, ${plural(episodes.length, 'time')}`;
-  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest.fingerprint, latest.title, runs, from, days)}</td><td>${changesAtStart(latest, runs)}</td><td>${stateOf(latest, last).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
+  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${stateOf(latest, last).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
 }
 
 function flakyTable(cases: readonly CaseRecord[]): Markup {
@@ -85,15 +94,11 @@ function flakyTable(cases: readonly CaseRecord[]): Markup {
  * The last days of a cluster as a section of its report: a row for each finding, with a bar for each run.
  *
  * @param runs in the order of their time, without those before the first day
- * @param now the end of the last day
  */
-export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseRecord[], now: Date, days: number): Promise<string> {
-  // The last day has its place too.
-  const from = now.getTime() - (days - 1) * DAY_MS;
-  const rows = Object.values(groupBy(episodesOf(runs), ({ fingerprint }) => fingerprint)).map((episodes) =>
-    rowOf(episodes, runs, from, days),
-  );
-  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">last ${days} days, a bar for each run</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseRecord[], days: number): Promise<string> {
+  const byFinding = groupBy(sortBy(episodesOf(runs), [rankOf]), ({ fingerprint }) => fingerprint);
+  const rows = Object.values(byFinding).map((episodes) => rowOf(episodes, runs));
+  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">a bar for each run, the latest on the right</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(MEANINGS)}`;
   const section =
     await html`<h2>Last ${days} days: ${plural(runs.length, 'run')}</h2>${rows.length === 0 ? html`<p>no findings</p>` : table}${changesTable(runs)}${flakyTable(flaky)}`;
   return section.toString();

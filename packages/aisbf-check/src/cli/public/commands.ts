@@ -7,6 +7,7 @@ export { changeLines, periodOf } from '../../model/change-lines.js';
 export { runnable } from '../../model/runnable.js';
 export type { TestDataEvent } from '../../model/test-data.js';
 export { messageOf } from '../../record/record-error.js';
+export { durationText } from '../../report/duration-text.js';
 export { markdownCode, markdownText } from '../../report/markdown-text.js';
 export { readableCaseId } from '../../report/specs/readable-id.js';
 export { type Style, styleOf, takesColor } from '../../report/style.js';

@@ -19,6 +19,7 @@ export { costOf } from '../../record/tokens-of.js';
 export { renderGrid } from '../../report/grid.js';
 export { headlineOf } from '../../report/headline.js';
 export { escapeControls } from '../../report/html/escape-controls.js';
+export { colourLegend } from '../../report/html/legend.js';
 export { STYLE as PAGE_STYLE } from '../../report/html/style.js';
 export {
   causeAndAdvice,

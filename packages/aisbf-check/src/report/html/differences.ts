@@ -5,7 +5,7 @@ import { type Markup, NOTHING } from './markup.js';
 
 /** A line of a structural difference: `-` missing, `+` added, `~` changed. */
 function lineOf(line: string): Markup {
-  const kind = line.startsWith('-') ? 'fail' : line.startsWith('+') ? 'pass' : 'unknown';
+  const kind = line.startsWith('-') ? 'fail' : line.startsWith('+') ? 'added' : 'unknown';
   return html`<span class="${kind}">${line}</span>
 `;
 }
@@ -19,5 +19,5 @@ function rowOf(testCase: JudgedCase): Markup {
 export function differencesOf(view: RunView): Markup {
   const cases = view.cells.filter((testCase) => failedWith(testCase, 'differs', 'not-as-declared') && texts(testCase, 'diff').length > 0);
   if (cases.length === 0) return NOTHING;
-  return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree"><table><thead><tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col">- missing, + added, ~ changed</th></tr></thead><tbody>${cases.map(rowOf)}</tbody></table></div>`;
+  return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree"><table><thead><tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col"><span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span></th></tr></thead><tbody>${cases.map(rowOf)}</tbody></table></div>`;
 }

@@ -32,5 +32,5 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
 export function findingSection(finding: Finding, record: string | null): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
   const fields = fieldsOf(finding, record).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
-  return html`<article class="${kind}"><h2><span class="${kind === 'warning' ? 'warning' : 'fail'}">${kind.toUpperCase()}</span> ${finding.title}</h2><dl>${fields}</dl></article>`;
+  return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2><dl>${fields}</dl></article>`;
 }

@@ -3,6 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { spentBy } from '../../record/spent.js';
 import type { Assessment } from '../assessment.js';
 import type { Document } from '../document.js';
+import { durationText } from '../duration-text.js';
 import { groupsOf } from '../failing-cases.js';
 import { gridOf } from '../grid-data.js';
 import { headlineOf } from '../headline.js';
@@ -12,6 +13,7 @@ import { singleNodeText } from '../single-node.js';
 import { isSpecCase } from '../specs/spec-cases.js';
 import { truncationOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
+import { worstFirst } from '../worst-first.js';
 import { differencesOf } from './differences.js';
 import { escapeControls } from './escape-controls.js';
 import { findingSection } from './findings.js';
@@ -25,7 +27,8 @@ import { timelinePicture } from './timeline.js';
 function gridTable(view: RunView): Markup {
   const { columns, rows } = gridOf(view);
   const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
-  const body = rows.map(({ check, marks }) => {
+  const sorted = worstFirst(rows, ({ marks }) => marks.flatMap((mark) => mark?.status ?? []));
+  const body = sorted.map(({ check, marks }) => {
     const fields = marks.map((mark) => html`<td class="${mark?.status ?? ''}">${mark?.text ?? ''}</td>`);
     return html`<tr><th scope="row">${check}</th>${fields}</tr>`;
   });
@@ -64,7 +67,7 @@ function summary({ view, document }: Assessment): Markup {
     `release ${decided?.release ?? 'unknown'}`,
     plural(spent.requests, 'request'),
     plural(spent.completions, 'completion'),
-    ...(ended === undefined ? [] : [`${(ended.durationMs / 1000).toFixed(1)} s`]),
+    ...(ended === undefined ? [] : [durationText(ended.durationMs)]),
     `exit code ${document.exitCode}`,
   ];
   return html`<header><h1>${document.cluster}: <span class="${kind}">${word}</span></h1>${text === '' ? NOTHING : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
@@ -82,8 +85,8 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
 ${differencesOf(view)}
-${timelinePicture(view)}
-${failedTestCases(view, all)}</main></body></html>
+${failedTestCases(view, all)}
+${timelinePicture(view)}</main></body></html>
 `;
   return escapeControls(page.toString());
 }

@@ -14,6 +14,7 @@ import {
 import type { SpecTestSummary } from '../specs/spec-summary.js';
 import { targetText } from '../specs/test-name.js';
 import { MARKS, plural } from '../words.js';
+import { worstFirst } from '../worst-first.js';
 import { type Markup, NOTHING } from './markup.js';
 
 const MAX_ROWS = 500;
@@ -28,7 +29,8 @@ function testItem(test: SpecTestSummary): Markup {
 
 function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
   const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
-  const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${spec.tests.map(testItem)}</ul></details>`;
+  const tests = worstFirst(spec.tests, ({ status }) => [status]);
+  const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map(testItem)}</ul></details>`;
   return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergence === '' ? NOTHING : html`<p class="dim">${convergence}</p>`}</td></tr>`;
 }
 

@@ -6,7 +6,7 @@ export const STYLE = `
 body { margin: 0 auto; max-width: 72rem; padding: 1.5rem; background: var(--back); color: var(--text); font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: break-word }
 h1 { font-size: 1.5rem; margin: 0 } h2 { font-size: 1.2rem; margin: 2rem 0 .5rem } h3, article h2 { font-size: 1.1rem; margin: 0 0 .5rem } h3 { margin-top: 1.5rem }
 a { color: var(--link) } p { margin: .25rem 0 }
-.dim { color: var(--dim) } .fail { color: var(--bad) } .unknown, .warning { color: var(--warn) } .pass { color: var(--good) }
+.dim, span.waived { color: var(--dim) } .fail, span.error, span.critical { color: var(--bad) } .added { color: var(--link) } .unknown, span.warning, td.warning { color: var(--warn) } .pass { color: var(--good) }
 article { border: 1px solid var(--line); border-left: .35rem solid var(--bad); border-radius: .4rem; padding: 1rem; margin: 1rem 0 }
 article.warning { border-left-color: var(--warn) } article.waived { border-left-color: var(--line) }
 dl { display: grid; grid-template-columns: 8rem 1fr; gap: .25rem 1rem; margin: 0 } dt { color: var(--dim) } dd { margin: 0; min-width: 0 }
@@ -17,7 +17,9 @@ details { border-top: 1px solid var(--line); padding: .5rem 0 } summary { cursor
 pre.frame { white-space: pre; overflow-x: auto } summary, dd { overflow-wrap: anywhere }
 svg { width: 100%; background: var(--soft); border: 1px solid var(--line) } svg text { fill: var(--text); font: 13px system-ui, sans-serif }
 svg.bars { width: 22rem; max-width: 60vw; display: block; border: 0 }
-svg .pass { fill: var(--good) } svg .unknown { fill: var(--warn) } svg .fail { fill: var(--bad) } svg line { stroke: var(--line) }
+svg .pass { fill: var(--good) } svg .unknown { fill: var(--warn) } svg .fail { fill: var(--bad) } svg .waived { fill: var(--dim) } svg line { stroke: var(--line) }
+.legend { display: flex; flex-wrap: wrap; gap: 0 1.25rem; margin: .25rem 0; padding: 0; list-style: none; color: var(--dim) }
+.swatch { display: inline-block; width: .75rem; height: .75rem; margin-right: .4rem; background: currentColor; print-color-adjust: exact }
 @media (max-width: 40rem) {
 body { padding: .75rem } dl { grid-template-columns: 1fr } dt { margin-top: .5rem } svg.bars { max-width: 100% }
 .grid { font-size: .8rem; width: 100% } .grid th, .grid td { padding: .2rem } .grid thead th { vertical-align: bottom } .grid thead span { writing-mode: vertical-rl; rotate: 180deg; white-space: nowrap }

@@ -1,6 +1,9 @@
 import { html } from 'hono/html';
 import type { RunView } from '../../judge/run-view.js';
+import { durationText } from '../duration-text.js';
 import { type Span, type TimelineRow, timelineOf } from '../timeline-data.js';
+import { worstFirst } from '../worst-first.js';
+import { colourLegend } from './legend.js';
 import { type Markup, NOTHING } from './markup.js';
 
 /** Bars are drawn in so many units, and stretched to the page. Text is not, so that it stays legible on a phone. */
@@ -10,6 +13,8 @@ const ROW = 32;
 const BAR = 12;
 /** Spans with words of their own; all others of a row are one shape, so that a page over a hundred nodes stays small. */
 const MAX_NAMED = 40;
+
+const MEANINGS: Readonly<Record<Span['state'], string>> = { pass: 'response', unknown: 'server error (HTTP 5xx)', fail: 'no response' };
 
 /** Milliseconds between marks, so that there are at most five. */
 function tickOf(totalMs: number): number {
@@ -24,7 +29,8 @@ function rowOf({ spans }: TimelineRow, at: number, xOf: (ms: number) => number):
   const troubled = spans.filter(({ state }) => state !== 'pass').slice(0, MAX_NAMED);
   const isNamed = new Set(troubled);
   const named = troubled.map(
-    (span) => html`<path class="${span.state}" d="${shape(span)}"><title>${span.key}: ${span.toMs - span.fromMs} ms</title></path>`,
+    (span) =>
+      html`<path class="${span.state}" d="${shape(span)}"><title>${span.key}: ${durationText(span.toMs - span.fromMs)}</title></path>`,
   );
   const others = (['pass', 'unknown', 'fail'] as const).map((state) => {
     const shapes = spans.filter((span) => span.state === state && !isNamed.has(span)).map(shape);
@@ -35,7 +41,7 @@ function rowOf({ spans }: TimelineRow, at: number, xOf: (ms: number) => number):
 
 /** When each node, store and provider was sent something, and how long it took to respond. */
 export function timelinePicture(view: RunView): Markup {
-  const rows = timelineOf(view);
+  const rows = worstFirst(timelineOf(view), ({ spans }) => spans.map(({ state }) => state));
   // No list of arguments is as long as a large run.
   const totalMs = rows.flatMap(({ spans }) => spans).reduce((latest, { toMs }) => Math.max(latest, toMs), 1);
   if (rows.length === 0) return NOTHING;
@@ -49,5 +55,5 @@ export function timelinePicture(view: RunView): Markup {
   });
   const names = rows.map(({ place }, at) => html`<text x="4" y="${at * ROW + 15}">${place}</text>`);
   const bars = html`<svg viewBox="0 0 ${WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, at) => rowOf(row, at, xOf))}</svg>`;
-  return html`<h2>Timeline</h2><svg class="timeline" height="${height + 24}" role="img" aria-label="Requests over ${(totalMs / 1_000).toFixed(1)} seconds, a row for each node, store and provider">${marks}${names}${bars}</svg><p class="dim">Each bar is one request. Hover over a red bar (no response) or an amber one (server error) to see the failed request.</p>`;
+  return html`<h2>Timeline</h2><svg class="timeline" height="${height + 24}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${marks}${names}${bars}</svg>${colourLegend(MEANINGS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
 }

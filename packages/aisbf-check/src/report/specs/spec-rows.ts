@@ -1,6 +1,7 @@
 import { countBy } from 'es-toolkit';
 import type { ResultStatus } from '../../model/test-result.js';
 import { plural } from '../words.js';
+import { WORST_FIRST, worstFirst } from '../worst-first.js';
 import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 
 /** One spec in a list, as plain text. Each format escapes it in its own way. */
@@ -13,8 +14,6 @@ export interface SpecRow {
   /** `met after 340 ms on aisbf-3, 120 ms on aisbf-2`. It is empty for a spec without `within`. */
   readonly convergence: string;
 }
-
-const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
 export const STATUS_WORDS: Readonly<Record<ResultStatus, string>> = {
   pass: 'passed',
@@ -66,7 +65,7 @@ export function statusCounts(specs: readonly SpecSummary[]): string {
 
 /** The rows of at most `limit` specs, failing ones first, and a sentence that counts the others. */
 export function specRows(specs: readonly SpecSummary[], limit: number): { readonly rows: readonly SpecRow[]; readonly rest: string } {
-  const sorted = specs.toSorted((a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status));
+  const sorted = worstFirst(specs, ({ status }) => [status]);
   const hidden = sorted.slice(limit);
   return {
     rows: sorted.slice(0, limit).map((spec) => ({
