@@ -89,6 +89,8 @@ export function pack(name, destination) {
     copyPackage(name, folder);
     if (name === 'lab') bundleFakeNode(folder);
     if (name === 'aisbf-check') {
+      // The docs name one folder for all schemas, which an install from git has too.
+      cpSync(join(root, 'packages/nightly/schema'), join(folder, 'schema'), { recursive: true });
       placeCheckPages(folder);
       unlinkUnpacked(folder);
     }

@@ -7,6 +7,6 @@ const path = (name) => fileURLToPath(new URL(`../${name}`, import.meta.url));
 
 if (existsSync(path('node_modules/rolldown'))) {
   buildOnce();
-  // Where cluster files look for it in an installed package.
-  cpSync(path('packages/aisbf-check/schema'), path('schema'), { recursive: true });
+  // Cluster files and fleet files name their schema by its path in the installed package.
+  for (const name of ['aisbf-check', 'nightly']) cpSync(path(`packages/${name}/schema`), path('schema'), { recursive: true });
 } else process.stderr.write('aisbf-check is not built: its development packages were left out. `npm run setup` installs and builds.\n');

@@ -8,6 +8,7 @@ import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../cl
 import { startS3Server } from '../nightly/s3-server.js';
 import { startGrpcCollector } from '../report/otlp-collector.js';
 import { install, packInto } from '../support/tarballs.js';
+import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
 /** What a project may have had for years: other versions than those that this repository is developed with. */
 const OLDER = ['vitest@3', '@opentelemetry/exporter-trace-otlp-grpc@0.57', '@aws-sdk/client-s3@3.600.0'] as const;
@@ -84,3 +85,5 @@ test('records go to S3 through the client that they have', async () => {
   expect(stderr).not.toContain('Failed');
   expect(exitCode).toBe(0);
 });
+
+test('everything that the docs import or a command writes resolves, with its types', () => expectDocumentedImportsToResolve(project));

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../cli/tiny-node.js';
 import { install } from '../support/tarballs.js';
+import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** What git ignores, and what is large. */
@@ -35,7 +36,7 @@ beforeAll(async () => {
   await mkdir(project);
   await repositoryIn(join(folder, 'clone'));
   // npm clones it, installs what a build needs, builds and packs. Scripts are what builds it.
-  await install(project, `git+${pathToFileURL(join(folder, 'clone')).href}`, '--ignore-scripts=false');
+  await install(project, `git+${pathToFileURL(join(folder, 'clone')).href}`, 'vitest@4', '--ignore-scripts=false');
 }, 1_800_000);
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -81,3 +82,5 @@ test('a lab finds its fault', async () => {
   expect(stdout).toContain('aisbf-2 does not use the shared database');
   expect(exitCode).toBe(1);
 });
+
+test('everything that the docs import or a command writes resolves, with its types', () => expectDocumentedImportsToResolve(project));

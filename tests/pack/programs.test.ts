@@ -5,6 +5,7 @@ import { parse } from 'acorn';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { documentedImports } from './documented-imports.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -59,4 +60,11 @@ test('the repository is the same package for npm as packages/aisbf-check', async
   });
   expect(whole.exports).toEqual(Object.fromEntries(expected));
   expect(whole).toMatchObject({ version: core.version, engines: core.engines, dependencies: core.dependencies });
+});
+
+test('the docs and generated files import only what an install from git exports', async () => {
+  const exported = Object.keys((await manifestIn('.')).exports).map((subpath) => `aisbf-check${subpath.slice(1)}`);
+  const specifiers = documentedImports.map(({ specifier }) => specifier);
+  expect(specifiers).toEqual(expect.arrayContaining(['aisbf-check/vitest', 'aisbf-check/lab/reproduce', 'aisbf-check/fake/msw']));
+  expect(specifiers.filter((specifier) => !exported.includes(specifier))).toEqual([]);
 });
