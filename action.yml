@@ -9,6 +9,9 @@ inputs:
   cluster:
     description: Cluster file.
     default: aisbf-check.yaml
+  against:
+    description: Cluster file or run record of the cluster that runs now. The gate also fails for configuration that differs from it, and only reads that cluster.
+    default: ""
   allow:
     description: "Permissions, added to those of the cluster file: spends, mutates, harm."
     default: ""
@@ -108,6 +111,7 @@ runs:
         AISBF_CHECK_PROGRAM: ${{ steps.install.outputs.program }}
         INPUT_COMMAND: ${{ inputs.command }}
         INPUT_CLUSTER: ${{ inputs.cluster }}
+        INPUT_AGAINST: ${{ inputs.against }}
         INPUT_ALLOW: ${{ inputs.allow }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_OPTIONS: ${{ inputs.options }}
@@ -142,6 +146,7 @@ runs:
         words=("$INPUT_COMMAND" --cluster "$INPUT_CLUSTER" --fail-on "$INPUT_FAIL_ON" --summary "$GITHUB_STEP_SUMMARY")
         words+=(--report "json=reports/document.json,junit=reports/junit.xml,html=reports/report.html")
         if [ -n "$INPUT_ALLOW" ]; then words+=(--allow "$INPUT_ALLOW"); fi
+        if [ -n "$INPUT_AGAINST" ]; then words+=(--against "$INPUT_AGAINST"); fi
         # stderr goes to the log as it comes, and into a file: if aisbf-check cannot run, the reason is there.
         set +e
         # shellcheck disable=SC2086 # several words

@@ -5,6 +5,7 @@ on:
     inputs:
       command: { type: string, default: gate, description: gate or nightly }
       cluster: { type: string, default: aisbf-check.yaml, description: cluster file }
+      against: { type: string, default: "", description: cluster file or run record that a gate compares the cluster with }
       allow: { type: string, default: "", description: "permissions: spends, mutates, harm" }
       fail-on: { type: string, default: error, description: "lowest severity that fails the job: error or warning" }
       options: { type: string, default: "", description: more options of the command }
@@ -45,6 +46,7 @@ jobs:
         with:
           command: ${{ inputs.command }}
           cluster: ${{ inputs.cluster }}
+          against: ${{ inputs.against }}
           allow: ${{ inputs.allow }}
           fail-on: ${{ inputs.fail-on }}
           options: ${{ inputs.options }}

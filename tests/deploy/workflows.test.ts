@@ -25,7 +25,7 @@ const shown = [...readFileSync(join(root, 'docs/ci.md'), 'utf8').matchAll(/^```y
 );
 
 test('nor in those of docs/ci.md', () => {
-  expect(shown).toHaveLength(2);
+  expect(shown).toHaveLength(3);
   for (const input of shown) {
     const words = ['-no-color', '-stdin-filename', '.github/workflows/shown.yml', '-'];
     const { status, stdout } = spawnSync(program('actionlint'), words, { cwd: root, input, encoding: 'utf8' });

@@ -1,16 +1,13 @@
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
 import type { ClusterChange, Suspect } from '../model/finding.js';
+import { listed } from './listed.js';
 import type { ClusterState, Fact } from './state.js';
 import { type Difference, route } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-const MAX_NAMES = 4;
 const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL', 'store redis': 'Redis', 'entry balancer': 'the balancer' };
 
 const keyOf = ({ factor, level }: Suspect): string => `${factor} ${level}`;
-
-const listed = (names: readonly string[]): string =>
-  names.length > MAX_NAMES ? `${names.slice(0, MAX_NAMES).join(', ')} and ${names.length - MAX_NAMES} more` : names.join(', ');
 
 /** Always singular, so that one sentence serves any number of nodes. */
 function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): string {

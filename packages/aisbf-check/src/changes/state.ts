@@ -21,7 +21,7 @@ export interface ClusterState {
 }
 
 /** Each run has its own key for digests, so a redacted part says nothing about a change. */
-function comparable({ component, name, values }: Sighting): Sighting {
+export function comparable({ component, name, values }: Sighting): Sighting {
   const renamed = mapKeys(values, (_, key) => withoutDigests(String(key)));
   return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
 }

@@ -7,6 +7,7 @@ export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(firstOption('--bail').implies({ first: true }))
+    .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')
     .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')
     .option('--allure <dir>', 'write Allure results too')
     .action(async (_file: unknown, options: RunCommandOptions) => {

@@ -6,6 +6,7 @@ import type { ReportFormat } from '../report/registry.js';
 import { plural } from '../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../run/run-checks.js';
 import { addressLines } from './address-lines.js';
+import type { SeparateClusters } from './against/separate-clusters.js';
 import { onInterrupt } from './interrupt.js';
 import type { Io } from './io.js';
 import { writeJobSummary } from './job-summary.js';
@@ -30,8 +31,28 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
+interface GatedSubject extends Subject {
+  /** The two clusters of `--against`. */
+  readonly against?: SeparateClusters;
+}
+
+async function withReference(subject: Subject, options: RunCommandOptions, io: Io): Promise<GatedSubject> {
+  if (options.against === undefined) return subject;
+  const [{ loadReference }, { separateClusters }] = await Promise.all([
+    import('./against/reference.js'),
+    import('./against/separate-clusters.js'),
+  ]);
+  const against = separateClusters(subject.cluster, await loadReference(options.against, options, io));
+  return { ...subject, cluster: against.candidate, against };
+}
+
 /** Probes the cluster and judges the responses, also those of a run that Ctrl-C ends early. */
-async function probe({ cluster, checks }: Subject, selected: Selected, options: RunCommandOptions, io: Io): Promise<RunChecksResult> {
+async function probe(
+  { cluster, checks, against }: GatedSubject,
+  selected: Selected,
+  options: RunCommandOptions,
+  io: Io,
+): Promise<RunChecksResult> {
   // It judges a run: a plan does without.
   const { readBaseline } = await import('./baseline.js');
   const narrowedTo = narrowedBy(selected, options.vantage);
@@ -41,8 +62,12 @@ async function probe({ cluster, checks }: Subject, selected: Selected, options: 
   const progress = createProgress(io.stderr);
   using interrupt = onInterrupt(io.stderr);
   try {
+    const comparing =
+      against &&
+      (await (await import('./against/read-clusters.js')).readClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
     const result = await runChecks({
       cluster,
+      ...comparing,
       ...selected,
       seed: options.seed,
       vantage: options.vantage,
@@ -89,22 +114,25 @@ export async function runCommand(
   afterRun?: AfterRun,
 ): Promise<void> {
   const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationsIn(io.env)], io.cwd);
-  const { cluster, checks } = await subjectOf({
+  const declared = await subjectOf({
     cluster: options.cluster,
     allow: options.allow,
     proxy: options.proxy,
     env: io.env,
     onWarning: (text) => io.stderr.write(`Warning: ${text}\n`),
   });
+  const subject = await withReference(declared, options, io);
+  const { cluster, checks } = subject;
   const selected = select(checks, cluster, options);
   demandShard(cluster, selected, options);
   const all = options.all ?? false;
   if (options.plan) {
     const { printPlan } = await import('./plan-run.js');
+    if (subject.against !== undefined) io.stderr.write('--against adds about 10 reading requests for each node of both clusters.\n');
     return printPlan(cluster, selected, { json: printsJson(outputs), all, disambiguate: options.disambiguate, shard: options.shard }, io);
   }
   await checkOutputs(outputs);
-  const run = await probe({ cluster, checks }, selected, options, io);
+  const run = await probe(subject, selected, options, io);
   const result = run.document.findings.length === 0 ? run : await (await import('./changes/with-changes.js')).withChanges(run, checks, io);
   const sections = (await afterRun?.(result)) ?? [];
   await writeFiles(outputs, result, { all, sections }, io);

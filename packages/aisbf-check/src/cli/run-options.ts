@@ -34,6 +34,8 @@ export interface RunCommandOptions extends ReportOptions {
   readonly spec?: readonly string[];
   readonly tag?: readonly string[];
   readonly record?: string;
+  /** The cluster file or run record that `gate` compares the cluster with. */
+  readonly against?: string;
   readonly vantage?: string;
   readonly shard?: ShardOf;
   readonly first?: boolean | undefined;

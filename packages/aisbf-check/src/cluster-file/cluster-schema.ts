@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { judgedSchemaNames } from '../contracts/schemas.js';
+import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
 import {
   amount,
   count,
@@ -271,6 +272,9 @@ export function clusterSchema(sources: ValueSources) {
       )
       .default([])
       .describe('Findings that are tolerated until a date.'),
+    acceptedDifferences: optional(acceptedDifferencesSchema).describe(
+      'Differences to the reference cluster that do not fail gate --against. The gate prints each entry.',
+    ),
   });
 }
 

@@ -1,3 +1,4 @@
+import type { AcceptedDifference } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
@@ -278,6 +279,8 @@ export interface Cluster {
   /** Left out: {@link DEFAULT_CONVERGENCE}. */
   readonly convergence?: Convergence;
   readonly waivers: readonly Waiver[];
+  /** The differences that do not fail `gate --against`. It is absent if the file lacks the key. */
+  readonly acceptedDifferences?: readonly AcceptedDifference[];
   /** Left out: no one. It is in no record. */
   readonly notify?: Notify;
 }

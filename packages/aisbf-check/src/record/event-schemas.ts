@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Observation } from '../model/observation.js';
+import { comparedShape } from './compared-schema.js';
 import { type ContractDecided, type Judged, type Planned, RECORD_VERSION, type Repeated, type RunEnded } from './events.js';
 
 /*
@@ -141,6 +142,7 @@ export const startedShape = z.looseObject({
   vantage: z.string().exactOptional(),
   replayOf: z.string().exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),
+  compared: comparedShape.exactOptional(),
 });
 
 const observation = z.custom<Observation>((value) => observationShape.safeParse(value).success, 'not an observation');

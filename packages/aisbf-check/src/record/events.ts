@@ -1,5 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
+import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Observation } from '../model/observation.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import type { TestCase } from '../model/test-case.js';
@@ -26,6 +27,8 @@ export interface RunStarted {
   readonly replayOf?: string;
   /** Ids under `require` that no check has. From `checks` alone, a narrowed run cannot tell them from those that it skips. */
   readonly unknownChecks?: readonly string[];
+  /** The configuration of both clusters, if the run is a `gate --against`. */
+  readonly compared?: ComparedClusters;
 }
 
 /** One of the parts that a run was divided into. */

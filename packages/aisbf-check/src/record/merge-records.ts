@@ -13,8 +13,9 @@ function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: Ru
   const planned = mergedPlan(parts);
   const ended = mergedEnd(parts);
   const judged = parts.flatMap((part) => part.judged ?? []);
+  const compared = parts.find((part) => part.started.compared !== undefined)?.started.compared;
   return {
-    started: { ...started, at: first?.started.at ?? started.at },
+    started: { ...started, at: first?.started.at ?? started.at, ...(compared === undefined ? {} : { compared }) },
     observations: parts.flatMap(({ observations }) => observations),
     merged: { by, parts },
     ...(decided === undefined ? {} : { decided }),

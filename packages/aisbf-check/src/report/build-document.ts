@@ -1,4 +1,5 @@
 import { omit, pick } from 'es-toolkit';
+import type { Comparison } from '../changes/against/comparison.js';
 import type { Check } from '../checks/core/check.js';
 import { isUndeclared } from '../checks/core/results.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
@@ -8,6 +9,7 @@ import type { Severity } from '../model/test-case.js';
 import { gapsIn } from '../record/gaps.js';
 import { neededBy } from '../record/spent.js';
 import { summarizeChecks } from './check-summary.js';
+import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
 import type { CheckSummary, Document } from './document.js';
@@ -24,6 +26,8 @@ export interface DocumentOptions {
   readonly record: string | null;
   /** The lowest severity that fails. Default `error`. */
   readonly failOn?: Severity;
+  /** The result of `gate --against`. Its findings are part of the diagnosis. */
+  readonly comparison?: Comparison | undefined;
 }
 
 const VERDICT_OF = { 0: 'pass', 1: 'fail', 2: 'unknown' } as const;
@@ -49,8 +53,10 @@ function sayNeeds(summary: CheckSummary, view: RunView, checks: readonly Check[]
 /** The document that `--json` prints, from a judged and diagnosed record. Pure. */
 export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { findings, explained } = diagnosis;
-  const { checks, record, failOn = 'error' } = options;
-  const exitCode = exitCodeOf({ view, findings, explained, checks, failOn });
+  const { checks, record, failOn = 'error', comparison } = options;
+  const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
+  const notCompared = inconclusiveComparison(comparison);
+  const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
   const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view);
@@ -68,9 +74,10 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     findings,
     checks: summaries.map((summary) => sayNeeds(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),
+    ...(comparison === undefined ? {} : { comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
-    inconclusive: exitCode === 2 ? inconclusiveOf(view, checks, explained) : [],
+    inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: neededBy(view.record),
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),

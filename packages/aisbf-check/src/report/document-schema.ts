@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PATTERN_NAMES } from '../model/pattern-name.js';
+import { comparisonSchema } from './comparison/comparison-schema.js';
 import type { Document } from './document.js';
 
 const count = z.int().min(0);
@@ -151,6 +152,7 @@ export const documentSchema = z
     findings: z.array(finding).describe('Most severe first.'),
     checks: z.array(checkSummary),
     specs: z.array(spec).exactOptional().describe('The specs that the run selected; absent if there are none.'),
+    comparison: comparisonSchema.exactOptional().describe('How the cluster differs from the one that gate --against names.'),
     convergence: z.array(convergence).exactOptional().describe('When each node showed each change.'),
     coverage: z.looseObject({
       evaluated: count.describe('Checks of which at least one test case passed or failed.'),

@@ -1,3 +1,4 @@
+import type { Comparison } from '../changes/against/comparison.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import type { ResultStatus } from '../model/test-result.js';
@@ -27,6 +28,8 @@ export interface Document {
   readonly checks: readonly CheckSummary[];
   /** The specs that the run selected, in the order of their files. It is left out if there are none. */
   readonly specs?: readonly SpecSummary[];
+  /** How the cluster differs from the one that `gate --against` names. It is absent without that option. */
+  readonly comparison?: Comparison;
   /** Of checks that make changes and watch them arrive; left out where none did. */
   readonly convergence?: readonly Convergence[];
   /** How much of the cluster the run looked at. */

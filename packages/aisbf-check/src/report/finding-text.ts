@@ -1,3 +1,4 @@
+import { COMPARISON_FINDINGS } from '../changes/against/comparison.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding, Waived } from '../model/finding.js';
 import { shellQuote } from '../model/shell-quote.js';
@@ -8,7 +9,7 @@ import { wrap } from './wrap.js';
 
 const LABEL = 13;
 /** Facts shown of one finding; the document has all. */
-const MAX_FACTS = 6;
+export const MAX_FACTS = 6;
 const MAX_SPECS = 6;
 
 function field(label: string, text: string, style: Style, width: number): string {
@@ -49,7 +50,9 @@ const waiverWords = (waived: Waived): string =>
 
 /** The command that rebuilds a recorded run on this machine. A lab cannot reproduce `spec-fails`, because no fault of the cluster is behind it. */
 export const reproduceCommand = ({ id }: Finding, record: string | null | undefined): string | undefined =>
-  typeof record !== 'string' || id === 'spec-fails' ? undefined : `aisbf-check reproduce ${shellQuote(record)}`;
+  typeof record !== 'string' || id === 'spec-fails' || COMPARISON_FINDINGS.includes(id)
+    ? undefined
+    : `aisbf-check reproduce ${shellQuote(record)}`;
 
 export interface FindingTextOptions {
   readonly style: Style;

@@ -1,4 +1,7 @@
-import type { TestCase } from 'junit-report-builder';
+import type { TestCase, TestSuite } from 'junit-report-builder';
+import { acceptLine } from '../changes/against/acceptances.js';
+import type { Comparison } from '../changes/against/comparison.js';
+import { differenceText } from '../changes/against/differences.js';
 import { casesOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
@@ -7,6 +10,7 @@ import type { TestResult } from '../model/test-result.js';
 import type { Document } from './document.js';
 import { renderFinding, waivedWords } from './finding-text.js';
 import { newJUnit } from './junit-builder.js';
+import { oneLine } from './one-line.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
 import { specDataOf, specOf, specOrShortFormOf } from './specs/spec-cases.js';
@@ -102,6 +106,28 @@ function fillFinding(testCase: TestCase, finding: Finding, record: string | null
   else skipWithReason(testCase, `waived ${waivedWords(waived)}`);
 }
 
+/** Adds a test case for each difference, each equal topic and each gap of `gate --against`. */
+function fillComparison(suite: TestSuite, comparison: Comparison): void {
+  const add = (topic: string, name: string): TestCase => suite.testCase().className(`comparison.${topic}`).name(oneLine(name));
+  for (const difference of comparison.differences) {
+    const { topic, text, status, reason } = difference;
+    const testCase = add(topic, text);
+    if (status === 'unaccepted')
+      testCase
+        .failure(text, 'configuration-differs')
+        .stacktrace(cdataText(`Its entry for acceptedDifferences:\n${acceptLine(difference)}`));
+    else skipWithReason(testCase, `${status}: ${reason}`);
+  }
+  for (const topic of comparison.equal) add(topic, `${topic}: equal`);
+  for (const { topic, reason, effect } of comparison.notCompared) {
+    const testCase = add(topic, `${topic}: ${reason}`);
+    if (effect === 'inconclusive') testCase.error(reason, 'not-compared', cdataText(reason));
+    else skipWithReason(testCase, `not compared: ${reason}`);
+  }
+  for (const accepted of comparison.unusedAcceptances)
+    skipWithReason(add(accepted.topic, differenceText(accepted, comparison)), 'this accepted difference no longer occurs');
+}
+
 /**
  * The run as JUnit XML. The first suite, `findings`, has a failed test case for each finding, so that the cause comes first. Then one suite
  * per check, one test case per test case named by its CellId. fail is a failure, unknown an error, not-evaluated a skip with its reason; a check
@@ -115,6 +141,7 @@ export function renderJUnit(view: RunView, document: Document): string {
   for (const { id, title, severity, waived } of document.findings)
     causes.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
   for (const finding of document.findings) fillFinding(causes.testCase(), finding, document.record);
+  if (document.comparison !== undefined) fillComparison(report.testSuite().name('comparison'), document.comparison);
   for (const { id, verdict, reason } of document.checks) {
     const suite = report.testSuite().name(id).timestamp(view.record.started.at);
     suite.property('verdict', verdict);

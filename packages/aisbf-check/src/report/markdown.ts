@@ -2,6 +2,7 @@ import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
 import { spentBy } from '../record/spent.js';
+import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupsOf } from './failing-cases.js';
@@ -147,6 +148,7 @@ export function renderMarkdown(view: RunView, document: Document): string {
     headlineText(view, document),
     document.proxy === undefined ? '' : `Proxy: ${markdownText(proxyText(document.proxy))}`,
     ...[...live, ...waived].map((finding) => renderFinding(finding, document.record)),
+    renderComparisonMarkdown(view, document),
     renderSpecsMarkdown(view, document),
     folded('Results by check and node', [renderGrid(view), renderConvergence(view)]),
     folded('Not tested, and why', [renderOpenChecks(document)]),

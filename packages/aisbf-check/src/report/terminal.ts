@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { RunView } from '../judge/run-view.js';
 import { type Addition, additionsOf } from './additions.js';
 import { additionLines, stepAfterPass } from './additions-text.js';
+import { renderComparison } from './comparison/comparison-terminal.js';
 import type { Document } from './document.js';
 import { renderFailingCases, renderFailureSummary } from './failing-cases.js';
 import { findingHeadline, renderFinding, reproduceCommand } from './finding-text.js';
@@ -146,11 +147,12 @@ const rowsOf = (text: string, width: number): number =>
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
-/** Specs do not count against the screen: their author wants to see them, and they have limits of their own. */
+/** Specs and a comparison do not count against the screen: whoever runs them wants to see them. */
 function renderFitting(report: Report, detail = MAX_DETAIL, [cut, ...later] = CUTS): string {
   const text = renderScreen(report, detail);
   if (cut !== undefined && rowsOf(text, report.width) > MAX_ROWS) return renderFitting(report, { ...detail, ...cut }, later);
-  return report.document.specs === undefined ? text : renderScreen(report, detail, renderSpecs(report, false));
+  const unlimited = blocks(renderComparison(report), report.document.specs === undefined ? '' : renderSpecs(report, false));
+  return unlimited === '' ? text : renderScreen(report, detail, unlimited);
 }
 
 function renderAll(report: Report): string {
@@ -159,6 +161,7 @@ function renderAll(report: Report): string {
   const specs = renderSpecs(report, true);
   return blocks(
     renderResult(report, MAX_DETAIL),
+    renderComparison(report),
     specs,
     lines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
     lines(...additionLines(additions, ALL, width)),

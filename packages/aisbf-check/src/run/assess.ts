@@ -1,3 +1,6 @@
+import { compareClusters } from '../changes/against/compare-clusters.js';
+import type { Comparison } from '../changes/against/comparison.js';
+import { comparisonFindings } from '../changes/against/findings.js';
 import type { Check } from '../checks/core/check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import { todaysCheck } from '../compat/todays-check.js';
@@ -10,8 +13,9 @@ import { judgeRecord } from '../judge/judge.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { fingerprintOf } from '../model/fingerprint.js';
+import { severityRank } from '../model/severity.js';
 import type { TestResult } from '../model/test-result.js';
-import type { RunRecord } from '../record/events.js';
+import type { RunRecord, RunStarted } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { buildDocument } from '../report/build-document.js';
 import { withExplainedSpecs } from '../report/specs/explained-specs.js';
@@ -45,6 +49,12 @@ function onlyCertain(found: FullDiagnosis, certain: readonly string[] = []): Ful
   return { ...found, findings, causes: found.causes.filter(({ finding }) => findings.includes(finding)) };
 }
 
+/** Differences have their own way to be accepted, so neither waivers nor a baseline apply to these findings. */
+function withComparisonFindings(findings: readonly Finding[], comparison: Comparison | undefined, started: RunStarted): readonly Finding[] {
+  if (comparison === undefined) return findings;
+  return [...findings, ...comparisonFindings(comparison, started)].toSorted((a, b) => severityRank(b.severity) - severityRank(a.severity));
+}
+
 /** Judges and diagnoses a record. Pure: the same record, checks and day give the same document. */
 export function assess(record: RunRecord, given: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
   return assessWith(record, given.map(todaysCheck), options, new Map());
@@ -62,7 +72,14 @@ export function assessWith(
   const found = withExplainedSpecs(certain, view);
   const { baseline } = options;
   const diagnosis = baseline === undefined ? found : { ...found, findings: applyBaseline(found.findings, baseline, options.now) };
-  const document = buildDocument(view, diagnosis, { checks, record: options.recordPath ?? null, failOn: options.failOn ?? 'error' });
+  const { compared, cluster } = record.started;
+  const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
+  const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
+  const document = buildDocument(
+    view,
+    { ...diagnosis, findings },
+    { checks, record: options.recordPath ?? null, failOn: options.failOn ?? 'error', comparison },
+  );
   return { view, document, causes: byCase(diagnosis.causes) };
 }
 

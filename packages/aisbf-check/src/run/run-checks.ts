@@ -11,6 +11,7 @@ import type { EarlierCheck } from '../compat/earlier-check.js';
 import { todaysCheck } from '../compat/todays-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
 import { type CaseId, caseId } from '../model/case-id.js';
+import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import { SPECS_CHECK } from '../model/spec.js';
@@ -76,6 +77,8 @@ export interface RunChecksOptions {
   readonly failOn?: 'error' | 'warning' | undefined;
   /** A run whose findings are known: they stay listed and fail nothing. */
   readonly baseline?: Baseline | undefined;
+  /** What `gate --against` read of this cluster and its reference. Their differences are part of the result. */
+  readonly compared?: ComparedClusters | undefined;
   /** Ends the run early as `signal` does, after so many milliseconds; what is left is skipped with that reason. Left out: never. */
   readonly timeoutMs?: number | undefined;
   /** Ends the run early: what was put in is taken out again, and what was seen is judged. */
@@ -191,6 +194,9 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
   return unknownChecks.length === 0 ? event : { ...event, unknownChecks };
 }
 
+const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent =>
+  event.type === 'run-started' && compared !== undefined ? { ...event, compared } : event;
+
 const withCertain = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
@@ -222,7 +228,7 @@ async function recordRun(
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
   for await (const happened of run(cluster, checks, runOptions)) {
-    const event = withCertain(withUnknownChecks(happened, options), early?.endedWith);
+    const event = withCertain(withUnknownChecks(withCompared(happened, options), options), early?.endedWith);
     kept.write(event);
     events.push(event);
     options.onEvent?.(event);

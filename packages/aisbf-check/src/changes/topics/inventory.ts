@@ -85,7 +85,7 @@ const autoselects: Topic = {
 };
 
 /** Login and query of an endpoint may hold a key. */
-const withoutKeys = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
+export const withoutKeys = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
 
 const providers: Topic = {
   id: 'providers',

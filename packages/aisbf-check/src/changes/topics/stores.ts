@@ -5,6 +5,7 @@ import { connectionsRequest, settingsRequest } from '../../checks/database-state
 import { casesOf, texts } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { SqlRequest } from '../../model/probe-request.js';
+import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
 import { inventoryOf, rowsOf } from '../sources.js';
 import {
   byFields,
@@ -24,11 +25,11 @@ import {
 const ACCOUNT = setting('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
-const variablesOf = ({ seen }: RunView, { key }: SqlRequest): Values =>
+export const variablesOf = ({ seen }: RunView, { key }: SqlRequest): Values =>
   Object.fromEntries((rowsOf(seen.get(key)) ?? []).map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 
 /** What Redis said last. */
-const infoOf = ({ record }: RunView): Values =>
+export const infoOf = ({ record }: RunView): Values =>
   record.observations
     .map(({ outcome }) => (outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch?.said?.now : undefined))
     .findLast((said) => said !== undefined) ?? {};
@@ -53,9 +54,6 @@ const variables: Topic = {
     ].filter(({ values }) => Object.keys(values).length > 0),
   compare: byFields,
 };
-
-/** Two clocks drift apart between runs, and a response may be late. */
-const MAX_DRIFT_SECONDS = 120;
 
 const mysqlServer: Topic = {
   id: 'mysql-server',

@@ -13,8 +13,8 @@ export const connectionsRequest = (when: 'first' | 'last'): SqlRequest =>
 /** How many connections it accepts, and whether it takes writes. Names that a server does not have are left out of its answer. */
 export const settingsRequest = sqlRequest({
   title: 'its connection limit and whether it is read-only',
-  // From `version` on, only `changes` reads them.
-  sql: "SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'read_only', 'super_read_only', 'innodb_read_only', 'version', 'hostname', 'server_id', 'sql_mode', 'time_zone', 'wait_timeout', 'require_secure_transport')",
+  // From `version` on, only `changes` and `gate --against` read them.
+  sql: "SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'read_only', 'super_read_only', 'innodb_read_only', 'version', 'hostname', 'server_id', 'sql_mode', 'time_zone', 'wait_timeout', 'require_secure_transport', 'port', 'server_uuid', 'server_uid')",
   asks: {
     sql: "SHOW GLOBAL VARIABLES WHERE variable_name IN ('max_connections', 'read_only', 'super_read_only', 'innodb_read_only')",
     params: [],

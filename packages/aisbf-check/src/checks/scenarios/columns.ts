@@ -11,10 +11,13 @@ import { sqlRequest } from '../probes/sql.js';
 /** Columns of the tables that the contract lives by: the released software keeps no schema version, so these are its fingerprint. */
 export function columnsRequest(ctx: CheckContext): SqlRequest {
   const tables = Object.keys(ctx.contract.requiredColumns);
+  const columns = `table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name IN (${tables.map(() => '?').join(', ')})`;
   return sqlRequest({
     title: 'columns of the tables the contract lives by',
-    sql: `SELECT table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name IN (${tables.map(() => '?').join(', ')})`,
+    // `gate --against` needs the name of the schema to see whether two clusters share it.
+    sql: `SELECT table_schema AS s, ${columns}`,
     params: tables,
+    asks: { sql: `SELECT ${columns}`, params: tables },
   });
 }
 

@@ -10,8 +10,8 @@ const KEPT = new Set([
   ...['by', 'source', 'cachePrefix', 'responsePrefix'],
 ]);
 
-/** As a record has it: secrets are their names. Its place on the machine of the run is nobody's business. */
-const written = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file'])));
+/** As a record has it: secrets are their names. Its place on the machine of the run is nobody's business, and an export has no comparison. */
+const written = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
 
 /** The ids of a cluster file, and whatever else an export of it keeps. */
 export function idsOf(cluster: Cluster): readonly string[] {

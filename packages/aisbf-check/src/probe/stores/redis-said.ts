@@ -25,5 +25,8 @@ export function saidIn(info: string): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(fields), flushes: String(flushes) };
 }
 
-/** What a Redis says of itself. @throws where the account may not ask */
-export const askRedis = async (client: Redis): Promise<Readonly<Record<string, string>>> => saidIn(await client.info('all'));
+/** What a Redis says of itself, and the number of the database in use (`db`). @throws where the account may not ask */
+export const askRedis = async (client: Redis): Promise<Readonly<Record<string, string>>> => ({
+  ...saidIn(await client.info('all')),
+  db: String(client.options.db ?? 0),
+});

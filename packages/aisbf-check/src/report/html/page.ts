@@ -14,6 +14,7 @@ import { isSpecCase } from '../specs/spec-cases.js';
 import { truncationOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
+import { comparisonSection } from './comparison.js';
 import { differencesOf } from './differences.js';
 import { escapeControls } from './escape-controls.js';
 import { findingSection } from './findings.js';
@@ -82,7 +83,7 @@ async function renderPage(assessment: Assessment, all: boolean, sections: readon
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${RESULT[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
 <body>${summary(assessment)}
 <main>${[...live, ...waived].map((finding) => findingSection(finding, document.record))}
-${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${specsSection(view, document, all)}
+${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
 ${differencesOf(view)}
 ${failedTestCases(view, all)}

@@ -1,0 +1,55 @@
+import type { AcceptedDifference, ComparedTopic, DifferenceKey } from '../../model/configuration-snapshot.js';
+
+export interface ConfigurationDifference extends DifferenceKey {
+  /** The difference in one sentence. */
+  readonly text: string;
+  /** Only `unaccepted` fails the gate. A difference is `expected` if every deployment may have it, such as a new release. */
+  readonly status: 'unaccepted' | 'accepted' | 'expected';
+  /** Why it is accepted or expected. */
+  readonly reason?: string;
+}
+
+/** Something that the gate did not compare, or compared only in part. */
+export interface ComparisonGap {
+  readonly topic: ComparedTopic | 'shared-database' | 'shared-prefixes';
+  readonly reason: string;
+  /** `warning` gives the finding `comparison-incomplete`, and `inconclusive` the exit code 2. */
+  readonly effect: 'none' | 'warning' | 'inconclusive';
+}
+
+export interface SharedStore {
+  readonly store: 'mysql' | 'redis';
+  readonly text: string;
+  /** True if both clusters are of one environment. */
+  readonly isAllowed: boolean;
+}
+
+/** The result of `gate --against`. It is part of the document, so fields are only ever added. */
+export interface Comparison {
+  /** What the texts call the two clusters. */
+  readonly candidate: string;
+  readonly reference: string;
+  /** The value of `--against`. */
+  readonly source: string;
+  /** When the reference was read, in ISO 8601. */
+  readonly readAt: string;
+  /** The topics that were compared in full and have no difference. */
+  readonly equal: readonly ComparedTopic[];
+  readonly differences: readonly ConfigurationDifference[];
+  readonly notCompared: readonly ComparisonGap[];
+  readonly shared: readonly SharedStore[];
+  /** The entries of `acceptedDifferences` that match no difference, although their topic was compared. */
+  readonly unusedAcceptances: readonly AcceptedDifference[];
+  /** The YAML that accepts all unaccepted differences. It is empty if there are none. */
+  readonly acceptLines: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** What the texts call the two clusters. */
+export type ClusterLabels = Pick<Comparison, 'candidate' | 'reference'>;
+
+export const unacceptedIn = ({ differences }: Pick<Comparison, 'differences'>): readonly ConfigurationDifference[] =>
+  differences.filter(({ status }) => status === 'unaccepted');
+
+/** The findings of a comparison are about the configuration of two clusters, so they explain no test case and no lab reproduces them. */
+export const COMPARISON_FINDINGS: readonly string[] = ['environments-share-store', 'configuration-differs', 'comparison-incomplete'];

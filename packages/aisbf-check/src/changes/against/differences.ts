@@ -1,0 +1,133 @@
+import { uniq } from 'es-toolkit';
+import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
+import { listed } from '../listed.js';
+import type { ClusterLabels } from './comparison.js';
+import { digestText } from './provider-endpoint.js';
+import { TOPIC_RULES } from './topic-rules.js';
+
+export interface FoundDifference extends DifferenceKey {
+  readonly text: string;
+  /** True if the nodes of one cluster disagree on it. */
+  readonly isInconsistent: boolean;
+}
+
+const PRESENT = 'present';
+const ABSENT = 'absent';
+const MAX_SUMMARY_LENGTH = 200;
+
+/** The values that one cluster has for one thing, each with its sources. The key is undefined for sources that lack the thing. */
+type Variants = ReadonlyMap<string | undefined, readonly string[]>;
+
+/** One cluster's items of one name, and the sources that lack that name. */
+interface Side {
+  readonly items: readonly ConfigurationItem[];
+  readonly lacking: readonly string[];
+}
+
+function sidesByName({ items, sources }: TopicReading): (name: string) => Side {
+  const byName = new Map<string, ConfigurationItem[]>();
+  for (const item of items) byName.set(item.name, [...(byName.get(item.name) ?? []), item]);
+  return (name) => {
+    const named = byName.get(name) ?? [];
+    const having = new Set(named.flatMap((item) => item.sources));
+    return { items: named, lacking: sources.filter((source) => !having.has(source)) };
+  };
+}
+
+function variantsOf({ items, lacking }: Side, valueIn: (item: ConfigurationItem) => string | undefined): Variants {
+  const variants = new Map<string | undefined, readonly string[]>(lacking.length === 0 ? [] : [[undefined, lacking]]);
+  for (const item of items) {
+    const value = valueIn(item);
+    variants.set(value, [...(variants.get(value) ?? []), ...item.sources]);
+  }
+  return variants;
+}
+
+/** A whole item as one value. An acceptance of a new rotation then covers only these members and weights. */
+function summaryOf({ values }: ConfigurationItem): string {
+  const fields = Object.entries(values).map(([field, value]) => (value === '' ? field : `${field}=${value}`));
+  const summary = fields.toSorted().join(', ') || PRESENT;
+  return summary.length > MAX_SUMMARY_LENGTH ? `${fields.length} entries, ${digestText(summary)}` : summary;
+}
+
+const fieldValue =
+  (field: string) =>
+  ({ values }: ConfigurationItem): string | undefined =>
+    Object.hasOwn(values, field) ? values[field] || PRESENT : undefined;
+
+/** The value in a {@link DifferenceKey}. It names no node, because node ids change from one deployment to the next. */
+function keyValue(variants: Variants): string | undefined {
+  const values = [...variants.keys()];
+  if (values.length === 1) return values[0];
+  return values
+    .map((value) => value ?? ABSENT)
+    .toSorted()
+    .join(' or ');
+}
+
+const phrase = (...words: readonly (string | undefined)[]): string => words.filter(Boolean).join(' ');
+
+function subjectOf({ topic, name, field }: DifferenceKey): string {
+  const { itemNoun, fieldNoun } = TOPIC_RULES[topic];
+  return field === undefined ? phrase(itemNoun, name) : phrase(fieldNoun, field, 'in', itemNoun, name);
+}
+
+/** States a difference from its key alone, which is enough where the nodes of each cluster agree. */
+export function differenceText(key: DifferenceKey, labels: ClusterLabels): string {
+  const { from, to, field, topic } = key;
+  const shown = (value: string): string => phrase(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
+  if (from !== undefined && to !== undefined)
+    return `${subjectOf(key)}: ${shown(to)} in ${labels.candidate}, ${shown(from)} in ${labels.reference}`;
+  const value = from ?? to ?? PRESENT;
+  const owner = from === undefined ? labels.candidate : labels.reference;
+  return `only ${owner} has ${subjectOf(key)}${value === PRESENT ? '' : ` (${shown(value)})`}`;
+}
+
+function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): string {
+  const sideText = (variants: Variants, label: string): string => {
+    if (variants.size === 1) return `${keyValue(variants) ?? ABSENT} in ${label}`;
+    const groups = [...variants].map(([value, sources]) => `${value ?? ABSENT} on ${listed(sources.toSorted())}`);
+    return `the nodes of ${label} disagree (${groups.toSorted().join('; ')})`;
+  };
+  return `${subjectOf(key)}: ${sideText(candidate, labels.candidate)}, ${sideText(reference, labels.reference)}`;
+}
+
+function differenceOf(place: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): readonly FoundDifference[] {
+  const [from, to] = [keyValue(reference), keyValue(candidate)];
+  // Two clusters whose nodes disagree in the same way are not known to be equal: each may serve another mix.
+  const isInconsistent = reference.size > 1 || candidate.size > 1;
+  if (from === to && !isInconsistent) return [];
+  const key = { ...place, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+  return [
+    { ...key, isInconsistent, text: isInconsistent ? inconsistencyText(key, reference, candidate, labels) : differenceText(key, labels) },
+  ];
+}
+
+function itemDifferences(place: DifferenceKey, reference: Side, candidate: Side, labels: ClusterLabels): readonly FoundDifference[] {
+  if (reference.lacking.length > 0 || candidate.lacking.length > 0)
+    return differenceOf(place, variantsOf(reference, summaryOf), variantsOf(candidate, summaryOf), labels);
+  const fields = uniq([...reference.items, ...candidate.items].flatMap(({ values }) => Object.keys(values)));
+  return fields.toSorted().flatMap((field) => {
+    const valueIn = fieldValue(field);
+    return differenceOf(field === '' ? place : { ...place, field }, variantsOf(reference, valueIn), variantsOf(candidate, valueIn), labels);
+  });
+}
+
+export const itemNames = ({ items }: TopicReading): readonly string[] => uniq(items.map(({ name }) => name));
+
+/** Finds the differences of one topic: one for each field, or one for a whole item that some source lacks. */
+export function differencesIn(
+  topic: ComparedTopic,
+  reference: TopicReading,
+  candidate: TopicReading,
+  labels: ClusterLabels,
+): readonly FoundDifference[] {
+  const [inReference, inCandidate] = [sidesByName(reference), sidesByName(candidate)];
+  return uniq([...itemNames(reference), ...itemNames(candidate)])
+    .toSorted()
+    .flatMap((name) => {
+      const [referenceSide, candidateSide] = [inReference(name), inCandidate(name)];
+      if (TOPIC_RULES[topic].isPartial && (referenceSide.items.length === 0 || candidateSide.items.length === 0)) return [];
+      return itemDifferences(name === '' ? { topic } : { topic, name }, referenceSide, candidateSide, labels);
+    });
+}

@@ -1,0 +1,63 @@
+/** The differences that any deployment may have. They are listed, and need no acceptance. */
+
+import { intersection, isEqual } from 'es-toolkit';
+import { isBefore } from '../../contracts/supported-releases.js';
+import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
+import type { FoundDifference } from './differences.js';
+import { loopbackEndpoint } from './provider-endpoint.js';
+
+type Clusters = Pick<ComparedClusters, 'candidate' | 'reference'>;
+
+const releasesOf = ({ topics }: ConfigurationSnapshot): readonly string[] =>
+  topics.release?.items.flatMap(({ values }) => Object.values(values)) ?? [];
+
+const runsNewerRelease = (cluster: ConfigurationSnapshot, other: ConfigurationSnapshot): boolean =>
+  releasesOf(cluster).some((release) => releasesOf(other).some((otherRelease) => isBefore(otherRelease, release)));
+
+/** A migration adds columns, so they are expected on the side with the newer release. That is the reference in a rollback. */
+function isColumnOfNewerRelease({ from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
+  if (from === undefined) return runsNewerRelease(candidate, reference);
+  return to === undefined && runsNewerRelease(reference, candidate);
+}
+
+/** A release that cannot load a type of provider lists none of its models. They appear with the release that repairs it. */
+function isRepairedProvider({ name, field, from }: FoundDifference, { candidate, reference }: Clusters): boolean {
+  const isConfigured = reference.names.providers?.items.some((provider) => provider.name === name) === true;
+  return field === undefined && from === undefined && isConfigured && runsNewerRelease(candidate, reference);
+}
+
+/** The providers that run on the nodes' own machines, each with its port. */
+const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
+  (topics.providers?.items ?? []).flatMap(({ name, values }) => {
+    const port = loopbackEndpoint(values['endpoint'])?.port;
+    return port === undefined ? [] : { name, port };
+  });
+
+/**
+ * Two clusters on one machine need other ports for all of their local providers. If the clusters have a port in common, or a provider now shares
+ * its port with other providers than before, then somebody has changed that provider.
+ */
+function isOwnLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
+  const [before, after] = [loopbackEndpoint(from), loopbackEndpoint(to)];
+  if (field !== 'endpoint' || before === undefined || before.withoutPort !== after?.withoutPort) return false;
+  const [inReference, inCandidate] = [loopbackProviders(reference), loopbackProviders(candidate)];
+  if (inReference.some(({ port }) => inCandidate.some((provider) => provider.port === port))) return false;
+  const common = intersection(
+    inReference.map((provider) => provider.name),
+    inCandidate.map((provider) => provider.name),
+  ).filter((other) => other !== name);
+  const providersAt = (providers: typeof inReference, port: string): readonly string[] =>
+    common.filter((other) => providers.some((provider) => provider.name === other && provider.port === port));
+  return isEqual(providersAt(inReference, before.port), providersAt(inCandidate, after.port));
+}
+
+/** Says why a difference is expected. Returns undefined if it needs an acceptance. */
+export function whyExpected(difference: FoundDifference, clusters: Clusters): string | undefined {
+  const { topic, isInconsistent } = difference;
+  if (topic === 'release') return 'a deployment may change the release';
+  if (isInconsistent) return undefined;
+  if (topic === 'schema' && isColumnOfNewerRelease(difference, clusters)) return 'a newer release may add columns';
+  if (topic === 'models' && isRepairedProvider(difference, clusters)) return 'the older release lists no model of this provider';
+  if (topic === 'providers' && isOwnLoopbackPort(difference, clusters)) return 'each cluster has its own ports for local providers';
+  return undefined;
+}

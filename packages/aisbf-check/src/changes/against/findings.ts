@@ -1,0 +1,49 @@
+import { describeFinding } from '../../diagnose/describe/describe-finding.js';
+import type { NamedFinding } from '../../diagnose/describe/named-finding.js';
+import type { Finding } from '../../model/finding.js';
+import { shellQuote } from '../../model/shell-quote.js';
+import type { RunStarted } from '../../record/events.js';
+import { type Comparison, unacceptedIn } from './comparison.js';
+import { gapLines } from './gaps.js';
+
+const NO_TEST_CASES = { failed: 0, of: 0 };
+
+/** The findings of `gate --against`, the most severe first. */
+export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
+  const { candidate, reference, source, shared, notCompared } = comparison;
+  const file = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
+  const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
+    ...describeFinding(named, []),
+    culprits: [],
+    about,
+    evidence: { inside: NO_TEST_CASES, outside: NO_TEST_CASES, facts },
+    next: `aisbf-check gate${file} --against ${shellQuote(source)}`,
+    checks: [],
+    attribution: 'attributed',
+    rivals: [],
+    waived: null,
+  });
+  const environments = `the environment of ${candidate} is ${cluster.environment}, and that of ${reference} is ${compared?.reference.environment}`;
+  const sharing = shared
+    .filter(({ isAllowed }) => !isAllowed)
+    .map(({ store, text }) => {
+      const named: NamedFinding =
+        store === 'mysql'
+          ? { id: 'environments-share-store', variant: undefined, values: { candidate, reference, store: 'database' } }
+          : { id: 'environments-share-store', variant: 'prefixes', values: { candidate, reference } };
+      return findingOf(named, store, [text, environments]);
+    });
+  const differences = unacceptedIn(comparison).map(({ text }) => text);
+  const settings = differences.length === 1 ? '1 setting' : `${differences.length} settings`;
+  const warnings = gapLines(notCompared.filter(({ effect }) => effect === 'warning'));
+  const isInconclusive = notCompared.some(({ effect }) => effect === 'inconclusive');
+  return [
+    ...sharing,
+    ...(differences.length === 0
+      ? []
+      : [findingOf({ id: 'configuration-differs', values: { candidate, reference, settings } }, reference, differences)]),
+    ...(warnings.length === 0 || isInconclusive
+      ? []
+      : [findingOf({ id: 'comparison-incomplete', values: { reference } }, reference, warnings)]),
+  ];
+}

@@ -1,0 +1,157 @@
+/** Reads each compared topic from the responses of a run. Where `changes` has a topic for it, that one does the reading. */
+
+import { mapKeys, omit } from 'es-toolkit';
+import type { EndpointId } from '../../contracts/contract.js';
+import { responseView } from '../../contracts/http-response.js';
+import { autoselectsSchema } from '../../contracts/schemas.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { ComparedTopic } from '../../model/configuration-snapshot.js';
+import { exchangesOf, listingsOf } from '../sources.js';
+import { MYSQL, node, type Sighting, setOf, type Values } from '../topic.js';
+import { allTopics } from '../topics/registry.js';
+import { endpointFields } from './provider-endpoint.js';
+
+/** The items of a topic, and every source that was read. A source without items has an empty listing. */
+export interface RawReading {
+  readonly sources: readonly string[];
+  readonly sightings: readonly Sighting[];
+}
+
+type Reader = (view: RunView) => RawReading;
+
+export const sightingsOf = (view: RunView, topicId: string): readonly Sighting[] =>
+  allTopics.find(({ id }) => id === topicId)?.read(view) ?? [];
+
+const fromListing = (view: RunView, endpoint: EndpointId, sightings: readonly Sighting[]): RawReading => ({
+  sources: listingsOf(view, endpoint).map(({ component }) => component.level),
+  sightings,
+});
+
+const fromSightings = (sightings: readonly Sighting[]): RawReading => ({
+  sources: sightings.map(({ component }) => component.level),
+  sightings,
+});
+
+const singleValue = (value = ''): Values => ({ '': value });
+
+const itemsOfSet = ({ component, values }: Sighting): readonly Sighting[] =>
+  Object.keys(values).map((name) => ({ component, name, values: {} }));
+
+const readRelease: Reader = (view) =>
+  fromSightings(sightingsOf(view, 'release').map(({ component, values }) => ({ component, values: singleValue(values['value']) })));
+
+const readProviders: Reader = (view) =>
+  fromListing(
+    view,
+    'providers',
+    listingsOf(view, 'providers').flatMap(({ component, json }) =>
+      [...view.ctx.contract.providersOf(json)].map(([name, { endpoint, type }]) => ({
+        component,
+        name,
+        values: { type, ...endpointFields(endpoint) },
+      })),
+    ),
+  );
+
+const readModels: Reader = (view) =>
+  fromListing(
+    view,
+    'models',
+    sightingsOf(view, 'models').map(({ name = '', ...sighting }) => ({ ...sighting, name: name.replace(/\/$/, '') })),
+  );
+
+const readAutoselects: Reader = (view) =>
+  fromListing(
+    view,
+    'autoselects',
+    listingsOf(view, 'autoselects').flatMap(({ component, json }) =>
+      Object.entries(autoselectsSchema.parse(json)).map(([name, { fallback, available_models }]) => ({
+        component,
+        name,
+        values: { ...setOf(available_models.map(({ model_id }) => `member ${model_id}`)), ...(fallback ? { fallback } : {}) },
+      })),
+    ),
+  );
+
+function readDisabledProviders(view: RunView): RawReading {
+  const listings = sightingsOf(view, 'disabled-providers');
+  return { ...fromSightings(listings), sightings: listings.flatMap(itemsOfSet) };
+}
+
+function readSchema(view: RunView): RawReading {
+  // MySQL hides the columns that the account may not read, and `migration-level` has no result for such a table.
+  const hiddenTables = view.cells
+    .filter(({ cell, verdict }) => cell.check === 'migration-level' && verdict.status !== 'pass' && verdict.status !== 'fail')
+    .map(({ cell }) => cell.part);
+  return fromSightings(
+    sightingsOf(view, 'schema')
+      .filter(({ name }) => !hiddenTables.includes(name))
+      .map(({ name = '', values }) => ({
+        component: MYSQL,
+        name,
+        values: mapKeys(values, (_, key) => String(key).slice(name.length + 1)),
+      })),
+  );
+}
+
+/** `/version` shows it best, because a sidecar may respond to `/health` without a token. */
+function readAuthentication(view: RunView): RawReading {
+  const { path, schema } = view.ctx.contract.endpoints.version;
+  return fromSightings(
+    exchangesOf(view).flatMap(({ request, http }) => {
+      if (request.to.kind !== 'node' || request.path !== path || request.bearer.kind !== 'none' || http === undefined) return [];
+      const isEnabled = http.status === 401 || http.status === 403;
+      if (!isEnabled && !schema.safeParse(responseView(http).json).success) return [];
+      return { component: node(request.to.id), values: singleValue(isEnabled ? 'enabled' : 'disabled') };
+    }),
+  );
+}
+
+/** Reads one item for each declared user. Its name is the username, because the ids of two cluster files need not match. */
+const readUsers =
+  (topicId: string, valuesOf: (sightings: readonly Sighting[]) => Values | undefined): Reader =>
+  (view) => {
+    const sightings = sightingsOf(view, topicId);
+    const users = view.ctx.cluster.identities.filter(({ kind }) => kind === 'user');
+    return fromSightings(
+      users.flatMap(({ id, username = id }) => {
+        const values = valuesOf(sightings.filter(({ component }) => component.level === id));
+        const hasSeveralTokens = users.filter((user) => user.username === username).length > 1;
+        return values === undefined ? [] : { component: MYSQL, name: hasSeveralTokens ? `${username} (${id})` : username, values };
+      }),
+    );
+  };
+
+const USER_LISTS = ['provider', 'rotation', 'autoselect'];
+
+function userConfiguration(lists: readonly Sighting[]): Values | undefined {
+  if (lists.length < USER_LISTS.length) return undefined;
+  return setOf(lists.flatMap(({ name = '', values }) => Object.keys(values).map((id) => `${name.split(' ')[0]} ${id}`)));
+}
+
+export const TOPIC_READERS: Readonly<Record<ComparedTopic, Reader>> = {
+  release: readRelease,
+  providers: readProviders,
+  models: readModels,
+  rotations: (view) => fromListing(view, 'rotations', sightingsOf(view, 'rotations')),
+  autoselects: readAutoselects,
+  'disabled-providers': readDisabledProviders,
+  schema: readSchema,
+  authentication: readAuthentication,
+  users: readUsers('identity', ([row]) => row && omit(row.values, ['username'])),
+  tiers: readUsers('tier', ([row]) => row && singleValue(row.values['value'])),
+  'user-configuration': readUsers('user-configuration', userConfiguration),
+};
+
+const readNames =
+  (kind: string): Reader =>
+  (view) => {
+    const listings = sightingsOf(view, 'inventory').filter(({ name }) => name === kind);
+    return { ...fromSightings(listings), sightings: listings.flatMap(itemsOfSet) };
+  };
+
+export const NAME_READERS: Readonly<Partial<Record<ComparedTopic, Reader>>> = {
+  providers: readNames('provider'),
+  rotations: readNames('rotation'),
+  autoselects: readNames('autoselect'),
+};

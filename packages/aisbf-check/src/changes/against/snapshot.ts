@@ -1,0 +1,80 @@
+import { groupBy, orderBy, uniq } from 'es-toolkit';
+import stringify from 'fast-json-stable-stringify';
+import { globalIdentities, probedNodes } from '../../checks/core/nodes.js';
+import { settingsRequest } from '../../checks/database-state/requests.js';
+import { prefixesOf } from '../../checks/prefix-isolation/declared.js';
+import { columnsRequest } from '../../checks/scenarios/columns.js';
+import type { RunView } from '../../judge/run-view.js';
+import {
+  COMPARED_TOPICS,
+  type ComparedTopic,
+  type ConfigurationSnapshot,
+  type DatabaseIdentity,
+  type RedisUse,
+  type TopicReading,
+} from '../../model/configuration-snapshot.js';
+import { rowsOf } from '../sources.js';
+import { comparable } from '../state.js';
+import { infoOf, variablesOf } from '../topics/stores.js';
+import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';
+
+/** Stores an item once for all sources that agree on it, so that a snapshot does not grow with the number of nodes. */
+function merged({ sources, sightings }: RawReading): TopicReading {
+  const groups = groupBy(sightings.map(comparable), ({ name = '', values }) => stringify([name, values]));
+  const items = Object.values(groups).map((group) => ({
+    name: group[0]?.name ?? '',
+    values: group[0]?.values ?? {},
+    sources: uniq(group.map(({ component }) => component.level)).toSorted(),
+  }));
+  return { sources: uniq(sources).toSorted(), items: orderBy(items, ['name'], ['asc']) };
+}
+
+function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record<ComparedTopic, TopicReading>> {
+  return Object.fromEntries(
+    COMPARED_TOPICS.flatMap((topic) => {
+      const reading = readers[topic]?.(view);
+      return reading === undefined || reading.sources.length === 0 ? [] : [[topic, merged(reading)]];
+    }),
+  );
+}
+
+function databaseOf(view: RunView): DatabaseIdentity | undefined {
+  const { hostname, port, server_uuid, server_uid } = variablesOf(view, settingsRequest);
+  const schema = rowsOf(view.seen.get(columnsRequest(view.ctx).key))?.[0]?.['s'];
+  if (hostname === undefined || port === undefined || typeof schema !== 'string') return undefined;
+  const uuid = server_uuid ?? server_uid;
+  const startedAt = sightingsOf(view, 'mysql-server')[0]?.values['startedAt'];
+  return {
+    schema,
+    host: `${hostname}:${port}`,
+    ...(uuid === undefined ? {} : { uuid }),
+    ...(startedAt === undefined ? {} : { startedAt: Number(startedAt) }),
+  };
+}
+
+function redisOf(view: RunView): RedisUse | undefined {
+  const { redis } = view.ctx.cluster;
+  if (redis === undefined) return undefined;
+  const { run_id: runId, db } = infoOf(view);
+  return {
+    prefixes: redis.responseCache === false ? [redis.cachePrefix] : prefixesOf(redis),
+    ...(runId === undefined || db === undefined ? {} : { server: { runId, db } }),
+  };
+}
+
+/** The configuration that a run saw of its cluster. */
+export function snapshotOf(view: RunView): ConfigurationSnapshot {
+  const { cluster } = view.ctx;
+  const [database, redis] = [databaseOf(view), redisOf(view)];
+  return {
+    cluster: cluster.name,
+    environment: cluster.environment,
+    at: view.record.started.at,
+    nodes: probedNodes(cluster).map(({ id }) => id),
+    declares: [...(globalIdentities(cluster).length > 0 ? (['global'] as const) : []), ...(cluster.mysql ? (['mysql'] as const) : [])],
+    topics: readingsOf(view, TOPIC_READERS),
+    names: readingsOf(view, NAME_READERS),
+    ...(database === undefined ? {} : { database }),
+    ...(redis === undefined ? {} : { redis }),
+  };
+}

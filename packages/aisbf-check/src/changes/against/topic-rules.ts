@@ -1,0 +1,31 @@
+import type { ComparedTopic, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
+
+/** How one topic is compared and worded. */
+export interface TopicRule {
+  /** Precedes the name of an item, as in `rotation support`. */
+  readonly itemNoun: string;
+  /** Precedes the name of a field, as in `column users.role`. */
+  readonly fieldNoun?: string;
+  /** Precedes the value of a field, as in `weight 5`. */
+  readonly valueNoun?: string;
+  /** What the cluster file must declare for it. Topics that need `mysql` are read there, and all others on each node. */
+  readonly needs?: ConfigurationSnapshot['declares'][number];
+  /** True if the gate is inconclusive when the topic cannot be read although the cluster file declares what it needs. */
+  readonly isRequired?: true;
+  /** True if only some items are read, so that a missing item proves nothing. */
+  readonly isPartial?: true;
+}
+
+export const TOPIC_RULES: Readonly<Record<ComparedTopic, TopicRule>> = {
+  release: { itemNoun: 'release', needs: 'global' },
+  providers: { itemNoun: 'provider', needs: 'global', isRequired: true },
+  models: { itemNoun: 'the model list of provider', fieldNoun: 'model', isRequired: true },
+  rotations: { itemNoun: 'rotation', fieldNoun: 'member', valueNoun: 'weight', needs: 'global', isRequired: true },
+  autoselects: { itemNoun: 'autoselect', needs: 'global', isRequired: true },
+  'disabled-providers': { itemNoun: 'manually disabled provider', needs: 'mysql' },
+  schema: { itemNoun: 'table', fieldNoun: 'column', needs: 'mysql', isRequired: true, isPartial: true },
+  authentication: { itemNoun: 'authentication', isRequired: true },
+  users: { itemNoun: 'user', needs: 'mysql', isPartial: true },
+  tiers: { itemNoun: 'tier of user', needs: 'mysql', isPartial: true },
+  'user-configuration': { itemNoun: 'user', needs: 'mysql', isPartial: true },
+};

@@ -1,0 +1,89 @@
+/** The topics that `gate --against` compares, in the order of its report. Cluster files and records store these ids. */
+export const COMPARED_TOPICS = [
+  'release',
+  'providers',
+  'models',
+  'rotations',
+  'autoselects',
+  'disabled-providers',
+  'schema',
+  'authentication',
+  'users',
+  'tiers',
+  'user-configuration',
+] as const;
+
+export type ComparedTopic = (typeof COMPARED_TOPICS)[number];
+
+/** One provider, rotation, table or user, as some sources report it. Sources that disagree give several items with one name. */
+export interface ConfigurationItem {
+  readonly name: string;
+  /** An item with a single value has it under the empty key. A member of a set has an empty value. */
+  readonly values: Readonly<Record<string, string>>;
+  readonly sources: readonly string[];
+}
+
+export interface TopicReading {
+  /** The nodes, or the store, that gave a valid response. It is never empty. */
+  readonly sources: readonly string[];
+  readonly items: readonly ConfigurationItem[];
+}
+
+/** What identifies a MySQL database, whichever address leads to it. */
+export interface DatabaseIdentity {
+  readonly schema: string;
+  /** The host name and port that the server reports. */
+  readonly host: string;
+  /** The `server_uuid` of MySQL or the `server_uid` of MariaDB. */
+  readonly uuid?: string;
+  /** When the server started, in seconds since 1970. */
+  readonly startedAt?: number;
+}
+
+export interface RedisUse {
+  readonly prefixes: readonly string[];
+  /** Absent if Redis did not respond to INFO. The `runId` changes at each restart. */
+  readonly server?: { readonly runId: string; readonly db: string };
+}
+
+/** The configuration of a cluster at one moment. It holds no secret, and no address of a node or store. */
+export interface ConfigurationSnapshot {
+  readonly cluster: string;
+  readonly environment: string;
+  /** When it was read, in ISO 8601. */
+  readonly at: string;
+  /** The ids of the nodes that are not drained. */
+  readonly nodes: readonly string[];
+  /** What the cluster file declares of the things that topics need. */
+  readonly declares: readonly ('global' | 'mysql')[];
+  /** A topic that could not be read is absent. */
+  readonly topics: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
+  /** The names from the root page, which needs no token. They are compared if the full listings are not. */
+  readonly names: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
+  readonly database?: DatabaseIdentity;
+  readonly redis?: RedisUse;
+}
+
+/** What `gate --against` read before its run. The record keeps it, so that `judge` gives the same verdict. */
+export interface ComparedClusters {
+  readonly candidate: ConfigurationSnapshot;
+  readonly reference: ConfigurationSnapshot;
+  /** The value of `--against`. */
+  readonly source: string;
+  readonly sourceKind: 'cluster-file' | 'record';
+  /** What the gate skipped to keep its requests away from the reference cluster. */
+  readonly notes: readonly string[];
+}
+
+/** Identifies one difference exactly. `from` is the reference's value, `to` the candidate's; a cluster that lacks the thing has none. */
+export interface DifferenceKey {
+  readonly topic: ComparedTopic;
+  readonly name?: string;
+  readonly field?: string;
+  readonly from?: string;
+  readonly to?: string;
+}
+
+export interface AcceptedDifference extends DifferenceKey {
+  readonly reason: string;
+}

@@ -1,0 +1,65 @@
+import { type Comparison, unacceptedIn } from '../../changes/against/comparison.js';
+import { differenceText } from '../../changes/against/differences.js';
+import { gapLines } from '../../changes/against/gaps.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Inconclusive } from '../inconclusive.js';
+import { oneLine } from '../one-line.js';
+import { plural } from '../words.js';
+
+export interface ComparisonRow {
+  readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not compared' | 'unused' | 'note';
+  readonly text: string;
+}
+
+const MAX_ROW_LENGTH = 1_000;
+
+export function comparisonTitle(comparison: Comparison): string {
+  const { differences, source, readAt } = comparison;
+  const unaccepted = differences.length === 0 ? '' : `, ${unacceptedIn(comparison).length} to accept or undo`;
+  return oneLine(
+    `Compared with ${source} as of ${readAt.slice(0, 16).replace('T', ' ')} UTC: ${plural(differences.length, 'difference')}${unaccepted}`,
+  );
+}
+
+/** What every report lists of a comparison, the failures first. */
+export function comparisonRows(comparison: Comparison): readonly ComparisonRow[] {
+  const { differences, shared, equal, notCompared, unusedAcceptances, notes } = comparison;
+  const rows = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
+    texts.map((text) => ({ label, text: oneLine(text, MAX_ROW_LENGTH) }));
+  const withStatus = (wanted: 'unaccepted' | 'accepted' | 'expected'): readonly string[] =>
+    differences.filter(({ status }) => status === wanted).map(({ text, reason }) => (reason === undefined ? text : `${text} (${reason})`));
+  return [
+    ...rows('differs', withStatus('unaccepted')),
+    ...rows('not compared', gapLines(notCompared)),
+    ...rows('accepted', withStatus('accepted')),
+    ...rows('expected', withStatus('expected')),
+    ...rows(
+      'shared',
+      shared.map(({ text, isAllowed }) => (isAllowed ? `${text} (allowed: both cluster files have the same environment)` : text)),
+    ),
+    ...rows('equal', equal.length === 0 ? [] : [equal.join(', ')]),
+    ...rows(
+      'unused',
+      unusedAcceptances.map(
+        (accepted) => `this accepted difference no longer occurs, so remove it: ${differenceText(accepted, comparison)}`,
+      ),
+    ),
+    ...rows('note', notes),
+  ];
+}
+
+/** The sentence above the lines that accept the differences. */
+export function acceptInstruction({ file = 'the cluster file', acceptedDifferences }: Cluster): string {
+  if (acceptedDifferences === undefined) return `To accept them, add these lines to ${file} and write your reasons:`;
+  const place = acceptedDifferences.length === 0 ? 'in place of the empty' : 'to the list';
+  return `To accept them, add these lines ${place} acceptedDifferences in ${file} and write your reasons:`;
+}
+
+/** The entry of `inconclusive` in the document, if a required topic could not be compared. */
+export function inconclusiveComparison(comparison: Comparison | undefined): readonly Inconclusive[] {
+  const gaps = comparison?.notCompared.filter(({ effect }) => effect === 'inconclusive') ?? [];
+  const [first] = gaps;
+  if (first === undefined) return [];
+  const hint = 'Run aisbf-check doctor on its cluster file. If a record lacks responses, give --against the cluster file instead.';
+  return [{ check: '--against', testCases: 0, reason: first.reason, hint }];
+}

@@ -1,0 +1,29 @@
+import type { RunView } from '../../judge/run-view.js';
+import type { Document } from '../document.js';
+import { MAX_FACTS } from '../finding-text.js';
+import type { Style } from '../style.js';
+import { wrap } from '../wrap.js';
+import { acceptInstruction, comparisonRows, comparisonTitle } from './comparison-rows.js';
+
+const LABEL_WIDTH = 13;
+
+interface TerminalReport {
+  readonly view: RunView;
+  readonly document: Document;
+  readonly style: Style;
+  readonly width: number;
+}
+
+/** The result of `--against`. The lines to paste are neither indented nor wrapped. */
+export function renderComparison({ view, document: { comparison }, style, width }: TerminalReport): string {
+  if (comparison === undefined) return '';
+  const rows = comparisonRows(comparison);
+  // The finding above this section already shows a few differences.
+  const isInFinding = rows.filter(({ label }) => label === 'differs').length <= MAX_FACTS;
+  const lines = rows
+    .filter(({ label }) => label !== 'differs' || !isInFinding)
+    .map(({ label, text }) => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`);
+  const { acceptLines } = comparison;
+  const accepting = acceptLines.length === 0 ? [] : ['', wrap(acceptInstruction(view.ctx.cluster), width, 0), '', ...acceptLines];
+  return [style.bold(wrap(comparisonTitle(comparison), width, 0)), ...lines, ...accepting].join('\n');
+}

@@ -1,0 +1,15 @@
+import { html } from 'hono/html';
+import type { RunView } from '../../judge/run-view.js';
+import { acceptInstruction, comparisonRows, comparisonTitle } from '../comparison/comparison-rows.js';
+import type { Document } from '../document.js';
+import { type Markup, NOTHING } from './markup.js';
+
+/** The result of `--against`: its rows, and the lines that accept the differences. */
+export function comparisonSection(view: RunView, { comparison }: Document): Markup {
+  if (comparison === undefined) return NOTHING;
+  const rows = comparisonRows(comparison).map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`);
+  const { acceptLines } = comparison;
+  const accepting =
+    acceptLines.length === 0 ? NOTHING : html`<p>${acceptInstruction(view.ctx.cluster)}</p><pre>${acceptLines.join('\n')}</pre>`;
+  return html`<h2>${comparisonTitle(comparison)}</h2><dl>${rows}</dl>${accepting}`;
+}

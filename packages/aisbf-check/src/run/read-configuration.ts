@@ -1,0 +1,70 @@
+import { snapshotOf } from '../changes/against/snapshot.js';
+import { type CheckContext, defineCheck } from '../checks/core/check.js';
+import { attempt, type Judging, observe, observeAll, together } from '../checks/core/judging.js';
+import { globalIdentities, probedNodes, userIdentities } from '../checks/core/nodes.js';
+import { pass } from '../checks/core/results.js';
+import { connectionsRequest, settingsRequest } from '../checks/database-state/requests.js';
+import { migrationLevel } from '../checks/migration-level/check.js';
+import { asNobody, getRequest, toNode } from '../checks/probes/http.js';
+import { redisRequest } from '../checks/probes/redis.js';
+import { watchRequest } from '../checks/redis-health/watch.js';
+import { nodeEndpoint } from '../checks/scenarios/endpoint.js';
+import { ownerRequest } from '../checks/scenarios/token-owner.js';
+import { inventoryRequests } from '../checks/shared-database/schema.js';
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { ConfigurationSnapshot } from '../model/configuration-snapshot.js';
+import type { SqlRequest } from '../model/probe-request.js';
+import { type RunChecksOptions, runChecks } from './run-checks.js';
+
+/** These are the global listings. A listing below `/api/u/USER` would freeze that user's configuration on the node. */
+const LISTINGS = ['root', 'version', 'providers', 'models', 'rotations', 'autoselects'] as const;
+
+function* readNode(ctx: CheckContext, node: string): Judging<void> {
+  // The response to a request without a token shows whether authentication is enabled.
+  yield* observe(getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.version.path }));
+  yield* together(LISTINGS.map((listing) => attempt(nodeEndpoint(ctx, node, listing))));
+}
+
+const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
+  settingsRequest,
+  connectionsRequest('first'),
+  ...inventoryRequests(ctx),
+  ...userIdentities(ctx.cluster).map((user) => ownerRequest(ctx, user)),
+];
+
+function* readStores(ctx: CheckContext): Judging<void> {
+  if (ctx.cluster.mysql !== undefined) yield* observeAll(statementsOf(ctx));
+  if (ctx.cluster.redis === undefined) return;
+  yield* observe(watchRequest());
+  yield* observe(redisRequest({ name: 'watched', afterMs: 0 }));
+}
+
+/** This check only collects responses for a snapshot. No report shows it, and its results mean nothing. */
+const configuration = defineCheck({
+  id: 'configuration',
+  title: 'the configuration of the cluster is read',
+  layer: 'node',
+  severity: 'error',
+  version: 1,
+  notApplicable: () => undefined,
+  needs: () => [[]],
+  cells: ({ cluster }) => [...probedNodes(cluster).map(({ id }) => ({ check: 'configuration', node: id })), { check: 'configuration' }],
+  worstCase: ({ node }, ctx) => ({
+    requests: node === undefined ? statementsOf(ctx).length + 2 : 1 + LISTINGS.length + globalIdentities(ctx.cluster).length,
+    completions: 0,
+  }),
+  *judge({ node }, ctx) {
+    yield* node === undefined ? readStores(ctx) : readNode(ctx, node);
+    return pass('the requests were sent', []);
+  },
+});
+
+/** Reads the configuration of a cluster. It has no permission for a side effect, whatever the cluster file allows. */
+export async function readConfiguration(
+  cluster: Cluster,
+  options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
+): Promise<ConfigurationSnapshot> {
+  const readOnly = { ...cluster, allow: [] };
+  const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configuration, migrationLevel], disambiguate: false });
+  return snapshotOf(view);
+}
