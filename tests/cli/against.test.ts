@@ -111,7 +111,8 @@ test('a reference that does not respond is inconclusive, and the candidate itsel
   await place.write('gone.yaml', `name: gone\nnodes: ["${blue.staging.url}"]\n`);
   const { exitCode, stdout, document } = await gate('green.yaml', 'gone.yaml', ...ONE_CHECK);
   expect({ exitCode, equal: document.comparison?.equal }).toEqual({ exitCode: 2, equal: [] });
-  expect(stdout).toMatch(/^INCONCLUSIVE .* no node of gone gave a valid/);
+  expect(stdout).toMatch(/^INCONCLUSIVE /);
+  expect(document.inconclusive).toMatchObject([{ reason: 'no node of gone gave a valid response' }]);
   expect(await run('gate', 'green.yaml', '--against', 'green.yaml')).toMatchObject({ exitCode: 64 });
 });
 

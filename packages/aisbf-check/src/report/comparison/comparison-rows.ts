@@ -13,12 +13,17 @@ export interface ComparisonRow {
 
 const MAX_ROW_LENGTH = 1_000;
 
+function outcomeText(comparison: Comparison): string {
+  const { differences, equal, notCompared } = comparison;
+  const unaccepted = unacceptedIn(comparison).length;
+  if (differences.length > 0) return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
+  if (equal.length === 0) return 'no topic could be compared in full';
+  return notCompared.length === 0 ? 'no difference' : 'no difference in what was compared';
+}
+
 export function comparisonTitle(comparison: Comparison): string {
-  const { differences, source, readAt } = comparison;
-  const unaccepted = differences.length === 0 ? '' : `, ${unacceptedIn(comparison).length} to accept or undo`;
-  return oneLine(
-    `Compared with ${source} as of ${readAt.slice(0, 16).replace('T', ' ')} UTC: ${plural(differences.length, 'difference')}${unaccepted}`,
-  );
+  const { source, readAt } = comparison;
+  return oneLine(`Compared with ${source} as of ${readAt.slice(0, 16).replace('T', ' ')} UTC: ${outcomeText(comparison)}`);
 }
 
 /** What every report lists of a comparison, the failures first. */
