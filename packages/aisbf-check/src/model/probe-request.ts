@@ -126,6 +126,8 @@ export interface SqlRequest extends Base {
   readonly fresh?: true;
   /** Milliseconds to wait before it is sent. */
   readonly pauseMs?: number;
+  /** Columns that no check needs. A stored result without them is still valid. */
+  readonly optionalColumns?: readonly string[];
 }
 
 export interface RedisRequest extends Base {

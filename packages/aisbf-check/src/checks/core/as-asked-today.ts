@@ -19,7 +19,10 @@ export function asAskedToday(request: ProbeRequest, observation: Observation): O
   if (request.kind !== 'sql' || question.kind !== 'sql' || question.sql === request.sql) return observation;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return observation;
   const [row] = outcome.answer.rows;
-  const lacking = row === undefined ? [] : columnsOf(request.sql).filter((column) => !(column in row));
+  const lacking =
+    row === undefined
+      ? []
+      : columnsOf(request.sql).filter((column) => !(column in row) && request.optionalColumns?.includes(column) !== true);
   if (lacking.length === 0) return observation;
   const detail = `the record is of a version that did not read ${lacking.join(', ')}`;
   return { ...observation, outcome: { kind: 'withheld', because: 'not-asked', detail } };

@@ -12,13 +12,14 @@ import { sqlRequest } from '../probes/sql.js';
 export function columnsRequest(ctx: CheckContext): SqlRequest {
   const tables = Object.keys(ctx.contract.requiredColumns);
   const columns = `table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name IN (${tables.map(() => '?').join(', ')})`;
-  return sqlRequest({
+  const request = sqlRequest({
     title: 'columns of the tables the contract lives by',
     // `gate --against` needs the name of the schema to see whether two clusters share it.
     sql: `SELECT table_schema AS s, ${columns}`,
     params: tables,
     asks: { sql: `SELECT ${columns}`, params: tables },
   });
+  return { ...request, optionalColumns: ['s'] };
 }
 
 /** Columns that the account is not shown, by table; undefined where the columns were not read. Tables that are whole are left out. */

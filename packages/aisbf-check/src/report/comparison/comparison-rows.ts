@@ -16,7 +16,8 @@ const MAX_ROW_LENGTH = 1_000;
 function outcomeText(comparison: Comparison): string {
   const { differences, equal, notCompared } = comparison;
   const unaccepted = unacceptedIn(comparison).length;
-  if (differences.length > 0) return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
+  if (differences.length > 0)
+    return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
   if (equal.length === 0) return 'no topic could be compared in full';
   return notCompared.length === 0 ? 'no difference' : 'no difference in what was compared';
 }
