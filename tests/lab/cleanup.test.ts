@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { balancerRejectsEveryone } from '../../packages/lab/src/faults/balancer-rejects-everyone.js';
 import { listens } from '../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
@@ -22,13 +23,15 @@ function portsOf(lab: Lab) {
     node.own,
     ...Object.values(node.wires).map(({ port }) => ({ host: '127.0.0.1', port })),
   ]);
-  const balancer = { host: '127.0.0.1', port: Number(new URL(lab.balancer.url).port) };
-  return [...wires, balancer, lab.mysql.endpoint, lab.redis.endpoint, lab.upstreams.endpoint('alpha')];
+  const entries = [lab.balancer.url, lab.clientOptions().baseURL].map((url) => ({ host: '127.0.0.1', port: Number(new URL(url).port) }));
+  return [...wires, ...entries, lab.mysql.endpoint, lab.redis.endpoint, lab.upstreams.endpoint('alpha')];
 }
 
 describe('after a lab', () => {
   it('nothing is left: no process, no port, no folder', async () => {
     const lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-on-other-database-server', 'balancer-keeps-dead-node'] });
+    // This fault starts a proxy in this process and is never reverted, as a fault from the start is not.
+    await balancerRejectsEveryone.on(lab, '').inject();
     const folder = lab.internals.warden.dir;
     const ports = portsOf(lab);
     expect(processesOf(folder).length).toBeGreaterThan(4);

@@ -74,3 +74,7 @@ test('a stopped lab refuses faults, and has none to revert', async ({ lab }) => 
   await expect(lab.inject('node-down')).rejects.toThrow('the lab has stopped');
   await expect(lab.revert()).resolves.toBeUndefined();
 });
+
+test('the test after that gets a new lab', async ({ lab }) => {
+  expect(await chatText(lab.clientOptions())).toBe('It has shipped.');
+});

@@ -37,7 +37,7 @@ export interface InjectedFault extends AsyncDisposable {
   readonly id: string;
   /** The target, or null for a fault that takes none. */
   readonly on: string | null;
-  /** Reverts this fault and keeps the others. A second call does nothing. */
+  /** Reverts this fault. A second call does nothing. */
   revert(): Promise<void>;
 }
 

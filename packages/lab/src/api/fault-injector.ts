@@ -57,7 +57,7 @@ export class FaultInjector {
     return this.#revert(() => true);
   }
 
-  /** Reverts the faults that came from {@link inject}, whose proxies and timers would keep this process alive. Later calls change nothing. */
+  /** Reverts the faults that came from {@link inject}, so that a user's own fault can free what it holds. Later calls change nothing. */
   async close(): Promise<void> {
     const reverted = this.#revert((fault) => this.#injected.has(fault));
     const closed = this.#inTurn(async () => {

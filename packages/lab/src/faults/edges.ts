@@ -9,11 +9,18 @@ function endpointOf(url: string): Endpoint {
   return { host: hostname, port: Number(port) };
 }
 
+/** Starts a proxy that also ends with the lab. It would keep this process alive if its fault is never reverted. */
+async function startLabEdge(lab: Lab, to: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
+  const edge = await startEdge(to, behaviour);
+  lab.internals.warden.onRelease(() => void edge.close());
+  return edge;
+}
+
 const KEY = 'edge-before-balancer';
 
 /** From now on clients reach the balancer through a proxy that behaves so; for them the two are one. */
 export async function putBeforeBalancer(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
-  const edge = await startEdge(endpointOf(lab.internals.cluster.current().entry.url), behaviour);
+  const edge = await startLabEdge(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
   lab.internals.cluster.put(KEY, (document) => ({ ...document, entry: { ...document.entry, url: edge.url } }));
   return edge;
 }
@@ -26,7 +33,7 @@ export async function takeFromBalancer(lab: Lab, edge: Edge | undefined): Promis
 /** From now on clients and the balancer reach a node through a proxy that behaves so. */
 export async function putBeforeNode(lab: Lab, target: string, behaviour: EdgeBehaviour): Promise<Edge> {
   const { own, wires } = lab.node(target);
-  const edge = await startEdge(own, behaviour);
+  const edge = await startLabEdge(lab, own, behaviour);
   wires.client.retarget(edge.endpoint);
   wires.balancer.retarget(edge.endpoint);
   return edge;

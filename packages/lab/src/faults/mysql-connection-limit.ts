@@ -43,7 +43,7 @@ export const mysqlConnectionLimit = defineFault<Full>({
     await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(drawn('connections'))}`);
     await fill(sessions);
     // A node may close an idle connection later, and the free place would end the fault.
-    return { sessions, before, refilling: againAndAgain(REFILL_INTERVAL_MS, () => fill(sessions)) };
+    return { sessions, before, refilling: againAndAgain(lab, REFILL_INTERVAL_MS, () => fill(sessions)) };
   },
   async undo({ lab }, full) {
     await full?.refilling.stop();

@@ -14,7 +14,7 @@ export const mysqlStalls = defineFault<Repeated>({
   at: 'none',
   ranges: { stallMs: [500, 2_000], betweenMs: [300, 1_200] },
   standing: async ({ lab, drawn }) =>
-    againAndAgain(drawn('betweenMs'), async () => {
+    againAndAgain(lab, drawn('betweenMs'), async () => {
       await lab.mysql.freeze();
       await sleep(drawn('stallMs'));
       await lab.mysql.thaw();

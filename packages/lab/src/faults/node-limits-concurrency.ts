@@ -17,6 +17,7 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   async standing({ lab, place: target, drawn }) {
     const node = lab.node(target);
     const front = await startBusyFront(node.own, Math.min(3, Math.floor(drawn('limit'))));
+    lab.internals.warden.onRelease(() => void front.close());
     for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: front.port });
     return front;
   },

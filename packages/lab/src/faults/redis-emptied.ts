@@ -13,7 +13,7 @@ export const redisEmptied = defineFault<Repeated>({
   released: true,
   at: 'none',
   ranges: { everyMs: [250, 2_000] },
-  starting: async ({ lab, drawn }) => againAndAgain(drawn('everyMs'), () => lab.redis.command('FLUSHDB')),
+  starting: async ({ lab, drawn }) => againAndAgain(lab, drawn('everyMs'), () => lab.redis.command('FLUSHDB')),
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
     const before = await countedByRedis(lab, 'commandstats', 'flushdb');

@@ -30,7 +30,7 @@ export const redisEvicts = defineFault<Repeated>({
     const values = String(Math.round((drawn('kilobytesPerSecond') * EVERY_MS) / 1000));
     let turn = 0;
     const before = await evictedKeys(lab);
-    const filling = againAndAgain(EVERY_MS, () => lab.redis.command('EVAL', FILL, '0', values, `${turn++}:`));
+    const filling = againAndAgain(lab, EVERY_MS, () => lab.redis.command('EVAL', FILL, '0', values, `${turn++}:`));
     const until = Date.now() + FULL_WITHIN_MS;
     while ((await evictedKeys(lab)) === before && Date.now() < until) await sleep(EVERY_MS);
     return filling;

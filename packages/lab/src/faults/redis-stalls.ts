@@ -15,7 +15,7 @@ export const redisStalls = defineFault<Repeated>({
   ranges: { stallMs: [250, 1_000], betweenMs: [200, 1_000] },
   starting: async ({ lab, drawn }) => {
     const stallMs = Math.round(drawn('stallMs'));
-    return againAndAgain(stallMs + drawn('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
+    return againAndAgain(lab, stallMs + drawn('betweenMs'), () => lab.redis.command('CLIENT', 'PAUSE', String(stallMs), 'ALL'));
   },
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
