@@ -53,11 +53,15 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
 /** @throws LabUsageError if nodes of that kind cannot show the fault */
 export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): void {
   if (released || kind !== 'real') return;
-  throw new LabUsageError(`Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it.`);
+  throw new LabUsageError(
+    `Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it, or nodeKind: 'fake' in a test.`,
+  );
 }
 
 /** @throws LabUsageError if the fault needs the other engine */
 export function demandEngine({ id, engine: only }: Fault, engine: EngineName): void {
   if (only === undefined || only === engine) return;
-  throw new LabUsageError(`Failed to inject ${id}: only the ${only} engine can inject it. Please use --engine ${only} for it.`);
+  throw new LabUsageError(
+    `Failed to inject ${id}: only the ${only} engine can inject it. Please use --engine ${only} for it, or engine: '${only}' in a test.`,
+  );
 }
