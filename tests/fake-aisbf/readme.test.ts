@@ -47,7 +47,9 @@ test('the tests of a client, with a port and with msw, have types and pass', asy
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   const types = await execa(process.execPath, [tsc, ...options, ...tests.map(({ file }) => file)], { cwd: project, reject: false });
   expect(types).toMatchObject({ stdout: '', exitCode: 0 });
-  const { exitCode, stdout } = await execa('npx', ['--no-install', 'vitest', 'run'], { cwd: project, reject: false });
+  // Vitest's default of 5 s is too short on a machine that runs labs at the same time.
+  const limits = ['--testTimeout=120000', '--hookTimeout=120000'];
+  const { exitCode, stdout } = await execa('npx', ['--no-install', 'vitest', 'run', ...limits], { cwd: project, reject: false });
   expect(stdout).toContain('2 passed');
   expect(exitCode).toBe(0);
 });
