@@ -35,6 +35,7 @@ export function departures({ exitCode, findings, coverage }: Told, wanted: Wante
       return innocent.length === 0 ? `also reports ${id}` : innocent.map((name) => `accuses ${name}`);
     }),
     ...findings.flatMap(({ title }) => wanted.never?.exec(title)?.[0] ?? []).map((words) => `says ${words}`),
+    ...findings.flatMap(({ firstCheck }) => wanted.neverFirst?.exec(firstCheck)?.[0] ?? []).map((words) => `first check says ${words}`),
     ...(findings.length === 0 && wanted.notCovered?.test(areas) === false ? [`passes without a word on ${wanted.notCovered.source}`] : []),
   ];
 }

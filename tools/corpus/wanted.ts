@@ -20,6 +20,7 @@ export const wantedShape = z.strictObject({
   exit: anyOf(z.number()),
   findings: z.array(findingShape).default([]),
   never: pattern.optional(),
+  neverFirst: pattern.optional(),
   notCovered: pattern.optional(),
 });
 

@@ -2,7 +2,8 @@ import { on } from 'node:events';
 import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
 import type { Failure } from './failure.js';
 import { keepOutcome, recordPath } from './outcome.js';
-import { SMALL_LAB, tryFailure } from './try-failure.js';
+import { SMALL_LAB } from './small-lab.js';
+import { tryFailure } from './try-failure.js';
 
 const [folder = ''] = process.argv.slice(2);
 const labs = new StandingLab(SMALL_LAB);
