@@ -43,7 +43,7 @@ function readSnapshots(path: string): ReadonlyMap<string, readonly string[]> {
   );
 }
 
-function readExpected(folder: string, packName: string): ReadonlyMap<string, Expectation> {
+export function readExpected(folder: string, packName: string): ReadonlyMap<string, Expectation> {
   const path = join(folder, `${packName}${EXPECTED}`);
   const snapshots = readSnapshots(join(folder, `${packName}${SNAPSHOTS}`));
   const file = fileShape.safeParse(parse(readFileSync(path, 'utf8')));

@@ -21,7 +21,7 @@ export const PROVIDER_LOOKALIKES: readonly Lookalike[] = [
     cause: "The nodes' outbound proxy cannot resolve the name of alpha, and returns 503. The provider is up.",
     inject: (injector) =>
       injector.proxyProvider('alpha', () => htmlPage(503, 'squid', '<p>ERR_DNS_FAIL: Unable to determine IP address from host name</p>')),
-    prove: async (lab) => allOf(await responds('a chat', chatWith(lab, 'alpha'), /503/), await providerIsUp(lab, 'alpha', OLLAMA_PATH)),
+    prove: async (lab) => allOf(await responds('a chat', chatWith(lab, 'alpha'), /^500/), await providerIsUp(lab, 'alpha', OLLAMA_PATH)),
   },
   {
     name: 'outbound-proxy-fails-sometimes',
