@@ -4,7 +4,8 @@ import { StandingLab } from '../../packages/lab/src/score/standing-lab.js';
 import { drawFailures } from '../../tools/invent/draw.js';
 import { expectationOf } from '../../tools/invent/expectation.js';
 import { judge } from '../../tools/invent/judge.js';
-import { SMALL_LAB, tryFailure } from '../../tools/invent/try-failure.js';
+import { SMALL_LAB } from '../../tools/invent/small-lab.js';
+import { tryFailure } from '../../tools/invent/try-failure.js';
 import { scenarioSeed } from '../support/scenario-seed.js';
 
 const seed = scenarioSeed();

@@ -54,7 +54,9 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   }
   const selected = LOOKALIKES.filter(({ name }) => parts.length === 0 || parts.some((part) => name.includes(part)));
   if (selected.length === 0) {
-    say(`Failed to select lookalikes: no name contains ${parts.join(' or ')}. Please take one from fixtures/corpus/lookalikes.wanted.yaml.`);
+    say(
+      `Failed to select lookalikes: no name contains ${parts.join(' or ')}. Please take one from fixtures/corpus/lookalikes.wanted.yaml.`,
+    );
     return 2;
   }
   const folder = resolve(values.records ?? join(root, 'reports', 'lookalikes'));

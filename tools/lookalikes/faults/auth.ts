@@ -31,7 +31,8 @@ export const AUTH_LOOKALIKES: readonly Lookalike[] = [
   {
     name: 'user-token-also-listed-as-global',
     resembles: 'wrong-route-prefix',
-    cause: "The token of the user admin was also pasted into auth.tokens of every node. Its kind in the cluster file and its path are right.",
+    cause:
+      'The token of the user admin was also pasted into auth.tokens of every node. Its kind in the cluster file and its path are right.',
     inject: (injector, lab) =>
       injector.editNodes((setup) => {
         const auth = { ...setup.aisbf.auth, tokens: [...setup.aisbf.auth.tokens, lab.token('admin')] };

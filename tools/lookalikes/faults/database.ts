@@ -50,7 +50,9 @@ export const DATABASE_LOOKALIKES: readonly Lookalike[] = [
         `CREATE DATABASE ${RESTORED_SCHEMA}; ${copies.join(' ')} ${grants.map((grant) => `GRANT ${grant};`).join(' ')}`,
         `REVOKE ALL ON ${RESTORED_SCHEMA}.* FROM ${READER}, ${WRITER}; DROP DATABASE ${RESTORED_SCHEMA};`,
       );
-      injector.editVariables((value, name) => (name === 'AISBF_MYSQL_NODES_URL' ? value : value.replace(`/${schema}`, `/${RESTORED_SCHEMA}`)));
+      injector.editVariables((value, name) =>
+        name === 'AISBF_MYSQL_NODES_URL' ? value : value.replace(`/${schema}`, `/${RESTORED_SCHEMA}`),
+      );
     },
     prove: async (lab, env) =>
       allOf(await returns('mysql.url', queryMysql(env['AISBF_MYSQL_URL'], 'SELECT DATABASE()'), /restored/), await nodeReadsMysql(lab)),

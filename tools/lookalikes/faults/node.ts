@@ -45,7 +45,8 @@ export const NODE_LOOKALIKES: readonly Lookalike[] = [
   {
     name: 'sidecar-adds-system-prompt',
     resembles: 'node-uses-another-cache',
-    cause: 'A guardrail sidecar of aisbf-3 adds a system message to each chat, which changes the cache key. The node uses the shared cache.',
+    cause:
+      'A guardrail sidecar of aisbf-3 adds a system message to each chat, which changes the cache key. The node uses the shared cache.',
     inject: (injector, lab) =>
       injector.proxyNode(lab.node(FAULTY_NODE), (request) => {
         const chat = isChat(request) ? chatSchema.safeParse(JSON.parse(request.body.toString())).data : undefined;
@@ -131,7 +132,11 @@ export const NODE_LOOKALIKES: readonly Lookalike[] = [
       return allOf(
         await responds('its address', send(url), /^error/),
         await responds('its process', send(ownUrl(lab, FAULTY_NODE)), /^200/),
-        await responds('its address later', retry(() => send(url), { retries: 50, delay: 100 }), /^200/),
+        await responds(
+          'its address later',
+          retry(() => send(url), { retries: 50, delay: 100 }),
+          /^200/,
+        ),
       );
     },
   },

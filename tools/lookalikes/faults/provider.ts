@@ -13,7 +13,8 @@ export const PROVIDER_LOOKALIKES: readonly Lookalike[] = [
       injector.proxyProvider('beta', (request) =>
         request.url.startsWith('/openai/') ? { ...request, url: request.url.slice('/openai'.length) } : htmlPage(404, 'nginx'),
       ),
-    prove: async (lab) => allOf(await responds('a chat', chatWith(lab, 'beta'), /404/), await providerIsUp(lab, 'beta', '/v1/chat/completions')),
+    prove: async (lab) =>
+      allOf(await responds('a chat', chatWith(lab, 'beta'), /404/), await providerIsUp(lab, 'beta', '/v1/chat/completions')),
   },
   {
     name: 'outbound-proxy-cannot-resolve',
