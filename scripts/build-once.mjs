@@ -10,7 +10,6 @@ const PACKAGES = ['fake-aisbf', 'aisbf-check', 'lab', 'nightly'];
 /** What a build is made of. */
 const SOURCES = [
   ...PACKAGES.map((name) => `packages/${name}/src`),
-  'docs/findings',
   'fixtures/corpus',
   'releases',
   'scripts/build',

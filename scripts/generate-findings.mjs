@@ -1,51 +1,22 @@
-// Part of `npm run generate`: writes what is made of the front matter of docs/findings, the catalogue of the program and the index of the pages.
-import { readdirSync, readFileSync } from 'node:fs';
-import { createJiti } from 'jiti';
+// Part of `npm run generate`: writes the index of the findings from their definitions.
+import { pathToFileURL } from 'node:url';
+import { build } from 'rolldown';
 import { path, writeGenerated } from './generated.mjs';
 
-const jiti = createJiti(import.meta.url, { fsCache: false });
-const source = (name) => jiti.import(path(`packages/aisbf-check/src/${name}.ts`));
-const { readFindingPage } = await source('diagnose/findings/finding-page');
-const { formsOf } = await source('diagnose/findings/catalogue-entry');
-const { SYMPTOM_WORDS } = await source('report/words');
-
-const PAGES = 'docs/findings/';
-const entries = readdirSync(path(PAGES))
-  .filter((name) => name.endsWith('.md') && name !== 'README.md')
-  .sort()
-  .map((name) => ({ id: name.slice(0, -'.md'.length), ...readFindingPage(readFileSync(path(PAGES + name), 'utf8'), PAGES + name).entry }));
-
-/** The names of the suspects are filled in without being given. */
-const GIVEN = ['suspect', 'suspects'];
-
-function placeholdersOf({ title, firstCheck }) {
-  const texts = [title, firstCheck].flatMap(formsOf);
-  const names = texts.flatMap((text) => [...text.matchAll(/\{(\w+)\}/g)].map(([, name]) => name));
-  return [...new Set(names)].filter((name) => !GIVEN.includes(name)).sort();
-}
-
-const key = (name) => (/^\w+$/.test(name) ? name : `'${name}'`);
-
-function placeholderTypes({ id, variants = {}, ...usual }) {
-  const types = Object.entries({ usual: {}, ...variants }).map(([name, variant]) => {
-    const names = placeholdersOf({ ...usual, ...variant }).map((placeholder) => `'${placeholder}'`);
-    return `readonly ${key(name)}: ${names.join(' | ') || 'never'}`;
-  });
-  return `  readonly ${key(id)}: { ${types.join('; ')} };`;
-}
-
-const catalogue = `// Written by \`npm run build\` from the front matter of docs/findings/*.md: change it there.
-import type { CatalogueEntry } from './catalogue-entry.js';
-
-/** Every finding with the placeholders of its texts, by variant; \`usual\` is what its page says without one. */
-export interface Placeholders {
-${entries.map(placeholderTypes).join('\n')}
-}
-
-export const catalogue: Readonly<Record<keyof Placeholders, CatalogueEntry>> = {
-${entries.map(({ id, ...entry }) => `  ${key(id)}: ${JSON.stringify(entry)},`).join('\n')}
-};
-`;
+const SOURCES = { catalogue: 'diagnose/findings/catalogue', definition: 'diagnose/findings/definition', words: 'report/words' };
+const dir = path('node_modules/.cache/generated/findings');
+const input = Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, path(`packages/aisbf-check/src/${source}.ts`)]));
+await build({
+  input,
+  platform: 'node',
+  tsconfig: path('tsconfig.json'),
+  transform: { target: 'node20' },
+  output: { dir, format: 'esm', entryFileNames: '[name].mjs', chunkFileNames: 'chunk-[name].mjs' },
+});
+const load = (name) => import(pathToFileURL(`${dir}/${name}.mjs`).href);
+const { catalogue: entries } = await load('catalogue');
+const { formsOf } = await load('definition');
+const { SYMPTOM_WORDS } = await load('words');
 
 /** Every value that a field has, as a variant may change it. */
 const valuesOf = (field, { variants = {}, ...usual }) =>
@@ -66,4 +37,4 @@ const symptoms = [...Object.entries(SYMPTOM_WORDS), [null, 'None of the four sym
 ]);
 const index = `# Findings by symptom\n\n${symptoms.map(section).join('\n\n')}\n`;
 
-writeGenerated({ 'packages/aisbf-check/src/diagnose/findings/catalogue.ts': catalogue, [INDEX]: index });
+writeGenerated({ [INDEX]: index });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
-import { readFindingPage } from '../../packages/aisbf-check/src/diagnose/findings/finding-page.js';
+import { definitionOf } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { SYMPTOM_WORDS } from '../../packages/aisbf-check/src/report/words.js';
 import { containerFaults } from '../../packages/lab/src/docker/faults/registry.js';
 import { allFaults } from '../../packages/lab/src/faults/registry.js';
@@ -76,7 +76,7 @@ test('the playbook has a row for each symptom: a command, findings of that sympt
     const row = table.split('\n').find((line) => line.startsWith(`| ${symptom} |`));
     const findings = [...(row ?? '').matchAll(/\]\(findings\/([a-z-]+)\.md\)/g)].map(([, id = '']) => id);
     expect(findings.length).toBeGreaterThan(1);
-    for (const id of findings) expect(readFindingPage(read(`docs/findings/${id}.md`), id).entry.symptom).toBe(name);
+    for (const id of findings) expect(definitionOf(id).symptom).toBe(name);
     const [, fault = ''] = /--fault ([a-z-]+)/.exec(row ?? '') ?? [];
     const ofSymptom = faults.split('\n').find((line) => line.startsWith(`| ${symptom} |`));
     expect(ofSymptom).toContain(`\`${fault}\``);

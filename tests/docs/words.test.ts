@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readFindingPage } from '../../packages/aisbf-check/src/diagnose/findings/finding-page.js';
+import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
+import { formsOf, PLACEHOLDER } from '../../packages/aisbf-check/src/diagnose/findings/definition.js';
 import { ALLOWED } from './support/allowed-phrases.js';
 import { FORBIDDEN, FORBIDDEN_IN_PAGES, type ForbiddenPhrase } from './support/forbidden-phrases.js';
 import { stringLiterals } from './support/string-literals.js';
@@ -37,19 +38,6 @@ const found = (file: string, text: string, phrases: readonly ForbiddenPhrase[]):
     return [`${file}: "${match[0]}" in "${around}" (better: ${instead})`];
   });
 
-/** Phrases in the front matter of a finding are codes of results. Its titles and facts are read like any text. */
-function withoutPhrases(file: string, markdown: string): string {
-  if (!/^docs\/findings\/(?!README)/.test(file)) return markdown;
-  const { entry, body } = readFindingPage(markdown, file);
-  const texts = (value: unknown): readonly string[] =>
-    typeof value === 'string'
-      ? [value.replaceAll(/\{.*?\}/g, '…')]
-      : Object.entries(value ?? {}).flatMap(([key, inner]) =>
-          ['when', 'brings', 'if', 'unless', 'of', 'words'].includes(key) ? [] : texts(inner),
-        );
-  return [...texts(entry), body].join('\n\n');
-}
-
 describe('plain words', () => {
   test('in the strings of the program', () => {
     const sources = files.filter((file) => /^packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/.test(file));
@@ -61,11 +49,17 @@ describe('plain words', () => {
     const pages = files.filter((file) => /^(?:docs\/.*|examples\/.*|README|CONTRIBUTING|CHANGELOG|packages\/.*)\.md$/.test(file));
     expect(pages.length).toBeGreaterThan(120);
     const paragraphs = pages.flatMap((file) =>
-      pageText(withoutPhrases(file, read(file)))
+      pageText(read(file))
         .split(/\n\s*\n|\n(?=[|-])/)
         .map((text) => ({ file, text })),
     );
     expect(paragraphs.flatMap(({ file, text }) => found(file, text, [...FORBIDDEN, ...FORBIDDEN_IN_PAGES]))).toEqual([]);
+  });
+
+  test('in the titles and first checks of findings', () => {
+    const wordings = catalogue.flatMap((definition) => [definition, ...Object.values(definition.variants ?? {})]);
+    const texts = wordings.flatMap(({ title = '', firstCheck = '' }) => [title, firstCheck].flatMap(formsOf));
+    expect(texts.flatMap((text) => found('findings', pageText(text.replaceAll(PLACEHOLDER, '…')), FORBIDDEN_IN_PAGES))).toEqual([]);
   });
 
   test('every exception is still needed', () => {

@@ -72,7 +72,7 @@ describe('the list', () => {
 
   test('has every finding once, below its symptom', () => {
     const words = list.split(/[\s,]+/);
-    expect(Object.keys(catalogue).filter((id) => !words.includes(id))).toEqual([]);
+    expect(catalogue.map(({ id }) => id).filter((id) => !words.includes(id))).toEqual([]);
     const [, second = ''] = list.split('dashboard change not visible to API');
     expect(second.split('\n\n')[0]).toContain('node-on-another-database');
   });

@@ -28,7 +28,7 @@ export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysChe
 
 /** What a rule believes: a finding, and the test cases that it accounts for. */
 export interface Claim extends TodaysClaim {
-  /** @deprecated Ignored: `outranks` in the page of a finding decides. */
+  /** @deprecated Ignored: `outranks` in the definition of a finding decides. */
   readonly specificity?: number;
 }
 

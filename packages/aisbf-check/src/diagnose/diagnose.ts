@@ -1,5 +1,5 @@
 import { isEqual, memoize, once, partition } from 'es-toolkit';
-import { casesNamed, didNotPass, failed, nodesOf, unique } from '../judge/result-queries.js';
+import { casesNamed, didNotPass, unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
@@ -13,20 +13,15 @@ import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
 import { withPattern } from './facts/shown-patterns.js';
 import { withoutCases } from './facts/without-cases.js';
-import { attributedClaim, isAttributed } from './locate/cases/attributed-claim.js';
-import type { Attribution } from './locate/cases/attribution.js';
-import { isFailure } from './locate/cases/observations.js';
+import { isAttributed } from './locate/cases/attributed-claim.js';
 import { attributionsOf } from './locate/cases/remainder.js';
 import { mustHaveResult, withSeverityOfRoutes } from './policy/declared-routes.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withAspects } from './resolve/aspects.js';
-import { choose } from './resolve/choose.js';
 import { claimsAcross } from './resolve/claims-across.js';
+import { locatedClaims } from './resolve/located-claims.js';
 import { missingResults } from './resolve/missing-results.js';
-import { canBePart, withOneCause } from './resolve/one-cause.js';
-import { withOneSource } from './resolve/one-source.js';
-import { withoutGuesses } from './resolve/unknown-conclusions.js';
-import { withoutOthersRest } from './resolve/unrelated-cooldowns.js';
+import { resolveClaims } from './resolve/resolve.js';
 import type { Claim, Rule } from './rule.js';
 import { coverageFindingsOf } from './rules/coverage.js';
 import { claimsForExceededLimits } from './rules/exceeded-limits.js';
@@ -55,24 +50,6 @@ function findingOf(view: RunView, claim: Claim, narrowed: (selection: Selection)
   };
 }
 
-const claimsOf = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
-  attributions.map((attribution) => withAspects(view, attributedClaim(view, attribution)));
-
-/** A single claim that accounts for every failure is no part of anything: to find that out takes half of a diagnosis. */
-function canHaveParts(view: RunView, chosen: readonly Claim[]): boolean {
-  const possible = chosen.filter(canBePart).length;
-  if (possible !== 1) return possible > 1;
-  const explained = new Set(chosen.flatMap(({ explains }) => explains));
-  return view.cells.some((testCase) => isFailure(testCase) && !explained.has(testCase.id));
-}
-
-/** The claims of rules, and one claim for what looks like many causes and is one. */
-function withoutParts(view: RunView, chosen: readonly Claim[]): readonly Claim[] {
-  if (!canHaveParts(view, chosen)) return chosen;
-  const { claims, causes } = withOneCause(chosen, attributionsOf(view, new Set()), nodesOf(view));
-  return [...claims, ...claimsOf(view, causes)];
-}
-
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
@@ -80,14 +57,7 @@ function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
   return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
 }
 
-/** Chooses among claims that compete for the same failures. */
-function resolveClaims(view: RunView, proposed: readonly Claim[]): readonly Claim[] {
-  const red = new Set(view.cells.filter(failed).map((testCase) => testCase.id));
-  const open = new Set(view.cells.filter((testCase) => didNotPass(testCase) && !failed(testCase)).map((testCase) => testCase.id));
-  return withoutParts(view, withOneSource(view, choose(withoutOthersRest(view, withoutGuesses(view, proposed)), red, open)));
-}
-
-/** The claims of pages and rules that account for what failed. */
+/** The claims of definitions and rules that account for what failed. */
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
@@ -115,7 +85,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const builtIn = withoutSpecs(view);
   const byRules = claimsByRules(builtIn, rules);
   const all = once(() => {
-    const located = claimsOf(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
+    const located = locatedClaims(builtIn, attributionsOf(builtIn, explainedBy(byRules)));
     const ofChecks = [...byRules, ...located].map((claim) => withSeverityOfRoutes(builtIn, claim));
     const claims = attachSpecsToClaims(view, ofChecks);
     return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
@@ -144,7 +114,7 @@ const bySeverity = (a: Finding, b: Finding): number =>
   b.evidence.inside.failed - a.evidence.inside.failed;
 
 /**
- * From a judged record to findings: pages and rules make claims, the surest are taken one after the other, the rest
+ * From a judged record to findings: definitions and rules make claims, the surest are taken one after the other, the rest
  * goes to attribution by failure rates, and what is left is an `unattributed` finding. Pure.
  *
  * @param now decides which waivers still hold

@@ -16,6 +16,6 @@ export interface Cause {
   readonly restsOn?: readonly CaseId[] | undefined;
   /** Present if failure rates locate it, and nothing names it. */
   readonly isCorrelation?: true;
-  /** Present if a pattern locates it, and no page says more than that requests fail there. */
+  /** Present if a pattern locates it, and no definition says more than that requests fail there. */
   readonly isGeneral?: true;
 }

@@ -1,17 +1,17 @@
 import type { JudgedCase } from '../judge/run-view.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { describeFinding } from './describe/describe-finding.js';
-import type { NamedFinding, PageName } from './describe/named-finding.js';
+import type { MatchedFinding, NamedFinding } from './describe/named-finding.js';
 import type { Claim } from './rule.js';
 
 export interface ClaimParts {
-  readonly finding: NamedFinding | PageName;
+  readonly finding: NamedFinding | MatchedFinding;
   readonly suspects: readonly Suspect[];
   readonly facts: readonly string[];
   /** The command to run next. Default: the request that failed, else a diagnosis of no more than what shows this finding. */
   readonly next?: string | undefined;
   readonly explains: readonly JudgedCase[];
-  /** True: every declared route goes on, so it is a warning whatever its page says. */
+  /** True: every declared route goes on, so it is a warning whatever its definition says. */
   readonly isHarmless?: boolean;
   readonly comparedWith?: Claim['comparedWith'];
   readonly attribution?: Finding['attribution'];
@@ -22,7 +22,7 @@ export interface ClaimParts {
 export function makeClaim(rule: string, parts: ClaimParts): Claim {
   const { finding, suspects, facts, next, explains } = parts;
   const { comparedWith = 'same-questions', attribution = 'attributed', rivals = [] } = parts;
-  const { firstCheck, ...described } = describeFinding(finding, suspects, facts);
+  const { firstCheck, ...described } = describeFinding(finding, suspects);
   return {
     rule,
     finding: {
@@ -39,7 +39,3 @@ export function makeClaim(rule: string, parts: ClaimParts): Claim {
     comparedWith,
   };
 }
-
-export const nodeSuspect = (level: string): Suspect => ({ factor: 'node', level });
-export const balancerSuspect: Suspect = { factor: 'entry', level: 'balancer' };
-export const everything: Suspect = { factor: 'everything', level: '*' };

@@ -12,7 +12,7 @@ import { failed } from '../judge/result-queries.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import { catalogue } from './findings/catalogue.js';
-import { pageRules } from './name/page-rules.js';
+import { definitionRules } from './rules/definition-rules.js';
 
 const shapeOf = (findings: readonly Finding[], translate = (name: string) => name) =>
   findings.map(({ id, culprits, evidence: { inside, outside }, attribution, checks }) => ({
@@ -133,8 +133,8 @@ describe('the scenarios', () => {
     // and those of `gate --against` in changes/against.
     const general =
       /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|configuration-differs|environments-share-store|comparison-incomplete)$/;
-    // Pages that name themselves have a test of their own.
-    const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...pageRules.map(({ id }) => id)]);
-    expect(Object.keys(catalogue).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
+    // Findings whose definitions detect them have a test of their own.
+    const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...definitionRules.map(({ id }) => id)]);
+    expect(catalogue.map(({ id }) => id).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
   });
 });

@@ -7,12 +7,12 @@ import { type Edit, http, httpOf, instead, patched, sql, type Where } from '../.
 import { healthy, stored } from '../../testing/stored/records.js';
 import type { RunView } from '../judge/run-view.js';
 import type { Outcome } from '../model/observation.js';
-import { pageRules } from './name/page-rules.js';
 import type { Rule } from './rule.js';
 import { balancerUpstreams } from './rules/balancer-upstreams.js';
+import { definitionRules } from './rules/definition-rules.js';
 
-const pages = (...ids: readonly string[]): Pick<Rule, 'propose'> => ({
-  propose: (view) => pageRules.filter(({ id }) => ids.includes(id)).flatMap((rule) => rule.propose(view)),
+const definitions = (...ids: readonly string[]): Pick<Rule, 'propose'> => ({
+  propose: (view) => definitionRules.filter(({ id }) => ids.includes(id)).flatMap((rule) => rule.propose(view)),
 });
 const claimed = (rule: Pick<Rule, 'propose'>, view: RunView): readonly string[] => rule.propose(view).map(({ finding }) => finding.id);
 
@@ -67,7 +67,7 @@ describe('the way from the balancer to a node', () => {
 });
 
 describe('the way from a node to the database', () => {
-  const rule = pages('node-cannot-reach-database', 'no-node-reaches-database');
+  const rule = definitions('node-cannot-reach-database', 'no-node-reaches-database');
   const checks = checksNamed('node-health', 'identities', 'shared-database');
   const serverError = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
   const stranger: Where = (request) => request.kind === 'http' && request.bearer.kind === 'wrong';
@@ -110,7 +110,7 @@ describe('the way from a node to what its chats need', () => {
       request.factors.provider === provider;
   const hanging = [instead(chats, timedOut), instead(http({ node, path: /models$/ }), timedOut)];
   const claimedWith = (...edits: readonly Edit[]) =>
-    claimed(pages('node-requests-hang'), diagnosedRerun({ checks, edits: [...hanging, ...edits] }).view);
+    claimed(definitions('node-requests-hang'), diagnosedRerun({ checks, edits: [...hanging, ...edits] }).view);
 
   it('is named where the node takes every chat and answers none', () => {
     expect(claimedWith()).toEqual(['node-requests-hang']);

@@ -1,8 +1,10 @@
 import type { BuiltInKind } from '../checks/registry.js';
 import type { Identity } from '../cluster-file/cluster.js';
 import type { CaseId } from '../model/case-id.js';
+import type { ErrorClass } from '../model/observation.js';
 import { oncePer } from '../model/once.js';
-import type { Json, ProbeData } from '../model/test-result.js';
+import type { Refusal } from '../model/refusal.js';
+import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
 /** Reading a judged view: test cases by check and place, and the data of their results. */
@@ -13,6 +15,19 @@ type ValueOf<D, Name extends string> = D extends unknown ? (Name extends keyof D
 
 /** Names of the fields that some check declares with values of that type. */
 type Field<V> = { [Name in Names<Data>]: Extract<ValueOf<Data, Name>, V> extends never ? never : Name }[Names<Data>];
+
+/** Every code that a built-in check can give. */
+export type ResultCode = BuiltInKind['code'] | ProbeCode;
+
+/** The name of a field that some built-in check declares in the data of its results. */
+export type DataField = Names<Data>;
+export type DataValue<Name extends DataField> = ValueOf<Data, Name>;
+
+export const hasData = (testCase: JudgedCase, name: DataField): boolean => (testCase.verdict.data[name] ?? null) !== null;
+
+/** True if the field has one of these values. */
+export const dataIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
+  values.some((value) => value === testCase.verdict.data[name]);
 
 export const text = (testCase: JudgedCase, name: Field<string>): string | undefined => {
   const value = testCase.verdict.data[name];
@@ -51,10 +66,32 @@ export const passed = (testCase: JudgedCase): boolean => testCase.verdict.status
 export const judged = (testCase: JudgedCase): boolean => failed(testCase) || passed(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
   testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
-export const failedWith = (testCase: JudgedCase, ...codes: readonly string[]): boolean =>
-  failed(testCase) && codes.includes(testCase.verdict.code);
-export const refusedAs = (testCase: JudgedCase, ...refusals: readonly string[]): boolean =>
-  failedWith(testCase, 'refused') && refusals.includes(text(testCase, 'refusal') ?? '');
+
+/** The code of a result is any string, because users' own checks have codes too. */
+const hasCodeAmong = ({ verdict }: JudgedCase, codes: readonly string[]): boolean => codes.includes(verdict.code);
+
+/** True if the result has one of these codes, whether it failed or was inconclusive. */
+export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean => hasCodeAmong(testCase, codes);
+
+export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
+  failed(testCase) && hasCodeAmong(testCase, codes);
+
+/** True if the test case failed with the code of the other one. */
+export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
+  failed(testCase) && testCase.verdict.code === other.verdict.code;
+
+/** {@link failedWith} as a predicate for `filter` and `some`. */
+export const failsWith =
+  (...codes: readonly ResultCode[]) =>
+  (testCase: JudgedCase): boolean =>
+    failedWith(testCase, ...codes);
+
+export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean => dataIs(testCase, 'class', ...classes);
+
+export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataIs(testCase, 'refusal', ...refusals);
+
+export const refusedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
+  failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
 
 /** A server error that no provider made: the node's own, or that of a store which it needs. */
 export const isNodesOwnError = (testCase: JudgedCase): boolean =>

@@ -1,6 +1,6 @@
 /** Settings that no node lists: checks prove them by their effect. */
 
-import { casesOf, count, failedWith, passed, text } from '../../judge/result-queries.js';
+import { casesOf, count, failedWith, passed, type ResultCode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { BALANCER, bySingle, identity, MYSQL, node, REDIS, setting, single, type Topic } from '../topic.js';
@@ -19,7 +19,7 @@ const fromResults =
 
 /** Yes if it passed, no if it failed with one of these codes. Any other failure says nothing of the setting. */
 const yesUnless =
-  (...codes: readonly string[]): Read =>
+  (...codes: readonly ResultCode[]): Read =>
   (result) => {
     if (passed(result)) return 'yes';
     return failedWith(result, ...codes) ? 'no' : undefined;

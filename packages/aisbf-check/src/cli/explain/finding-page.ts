@@ -1,5 +1,5 @@
-import { type CatalogueEntry, formsOf, type Wording } from '../../diagnose/findings/catalogue-entry.js';
-import { readFindingPage } from '../../diagnose/findings/finding-page.js';
+import { type CatalogueEntry, definitionOf } from '../../diagnose/findings/catalogue.js';
+import { formsOf, type Wording } from '../../diagnose/findings/definition.js';
 import type { Symptom } from '../../model/finding.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
@@ -17,7 +17,7 @@ const valuesOf = <Field extends keyof Wording>(entry: CatalogueEntry, field: Fie
 
 const symptomWords = (symptom: Symptom | null): string => (symptom === null ? NO_SYMPTOM : SYMPTOM_WORDS[symptom]);
 
-/** What the front matter says, for who reads the page in a terminal. */
+/** States the symptom, layer, fix, severity and first checks of a definition. */
 function headOf(entry: CatalogueEntry): string {
   const checks = [...new Set(valuesOf(entry, 'firstCheck').map((text) => withoutPlaceholders(formsOf(text)[0] ?? '')))];
   const facts = [
@@ -31,9 +31,9 @@ function headOf(entry: CatalogueEntry): string {
   );
 }
 
-/** The page of a finding: what its front matter says, then its text. */
-export function findingPage(id: string, markdown: string): Page {
-  const { entry, body } = readFindingPage(markdown, `docs/findings/${id}.md`);
+/** The page of a finding: what its definition says, then its prose. */
+export function findingPage(id: string, body: string): Page {
+  const entry = definitionOf(id);
   return {
     id,
     kind: 'finding',

@@ -43,7 +43,7 @@ describe('symptom and layer', () => {
     },
   );
 
-  test('a finding begins with what its front matter says', () => {
+  test('a finding begins with what its definition says', () => {
     expect(page('clock-skew').split('\n').slice(0, 8)).toEqual([
       '# clock-skew',
       '',

@@ -6,7 +6,7 @@ import type { NamedFinding } from './named-finding.js';
 const balancer: Suspect = { factor: 'entry', level: 'balancer' };
 const nodes = (...levels: readonly string[]): readonly Suspect[] => levels.map((level) => ({ factor: 'node', level }));
 
-describe('a finding is stated in the words of its page', () => {
+describe('a finding is stated in the wording of its definition', () => {
   const revoked: NamedFinding = { id: 'node-keeps-revoked-tokens', values: { seconds: 5 } };
 
   it('for one suspect', () => {
@@ -55,16 +55,18 @@ describe('a finding is stated in the words of its page', () => {
   });
 });
 
-it('the compiler demands the placeholders of a page, its variants, and no others', () => {
+it('the compiler demands the placeholders of a definition, its variants, and no others', () => {
   const wrong: readonly NamedFinding[] = [
     // @ts-expect-error a value is missing
     { id: 'node-keeps-revoked-tokens' },
     // @ts-expect-error no text has this placeholder
     { id: 'node-keeps-revoked-tokens', values: { seconds: 5, minutes: 1 } },
-    // @ts-expect-error the page has no such variant
+    // @ts-expect-error the finding has no such variant
     { id: 'node-unreachable', variant: 'asleep' },
-    // @ts-expect-error there is no such page
+    // @ts-expect-error there is no such finding
     { id: 'node-asleep' },
+    // @ts-expect-error the finding has no such variant
+    { id: 'node-unreachable', refinement: 'asleep' },
   ];
-  expect(wrong).toHaveLength(4);
+  expect(wrong).toHaveLength(5);
 });

@@ -1,7 +1,7 @@
 import type { Finding, Suspect } from '../../model/finding.js';
-import { catalogue } from '../findings/catalogue.js';
-import type { Text, Wording } from '../findings/catalogue-entry.js';
-import type { NamedFinding, PageName } from './named-finding.js';
+import { definitionOf } from '../findings/catalogue.js';
+import { PLACEHOLDER, type Text, type Wording } from '../findings/definition.js';
+import type { MatchedFinding, NamedFinding } from './named-finding.js';
 import { briefly, inFull, suspectNames } from './suspect-names.js';
 
 /** What the catalogue knows of a finding. */
@@ -15,19 +15,15 @@ function formFor(text: Text, suspects: readonly Suspect[]): string {
   return (suspectNames(suspects).length > 1 ? text.several : undefined) ?? text.one;
 }
 
-const fill = (text: string, values: Values): string => text.replace(/\{(\w+)\}/g, (gap, name: string) => String(values[name] ?? gap));
+const fill = (text: string, values: Values): string => text.replace(PLACEHOLDER, (gap, name: string) => String(values[name] ?? gap));
 
-/** States a finding in the words of its page. `{suspect}` and `{suspects}` are the names of the suspects: in a title two at most, then a count. */
-export function describeFinding(named: NamedFinding | PageName, suspects: readonly Suspect[], facts: readonly string[] = []): Description {
-  const { id, values } = 'page' in named ? { id: named.page.id, values: named.data } : named;
-  const chosen = 'page' in named ? named.page.variants : [named.variant ?? ''];
-  const { variants = {}, ...usual } = catalogue[id];
-  const quoted = Object.values(variants).find(({ words }) => words !== undefined && facts.some((fact) => new RegExp(words).test(fact)));
-  const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign(
-    usual,
-    ...chosen.map((name) => variants[name]),
-    quoted,
-  );
+/** States a finding in the wording of its definition. A title names two suspects at most, and a first check names all. */
+export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
+  const { id, values } = named;
+  const definition = definitionOf(id);
+  const chosen = 'variants' in named ? named.variants : [named.variant, named.refinement];
+  const variants = chosen.map((name) => definition.variants?.[name ?? '']);
+  const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign({}, definition, ...variants);
   const names = suspectNames(suspects);
   const [short, full] = [briefly(names), inFull(names)];
   return {

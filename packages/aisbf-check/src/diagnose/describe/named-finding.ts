@@ -1,26 +1,38 @@
-import type { Placeholders } from '../findings/catalogue.js';
+import type { FindingId, KnownDefinition } from '../findings/catalogue.js';
 
-export type FindingId = keyof Placeholders;
+type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
 
-type Varied<Variant> = Variant extends 'usual' ? { readonly variant?: undefined } : { readonly variant: Variant };
+type PlaceholdersIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | PlaceholdersIn<Rest> : never;
 
-type Valued<Names extends string> = [Names] extends [never]
+/** The title and the first check that a variant ends up with. */
+type TextsOf<Definition extends KnownDefinition, Variant> =
+  | (Variant extends { readonly title: infer Title } ? Title : Definition['title'])
+  | (Variant extends { readonly firstCheck: infer FirstCheck } ? FirstCheck : Definition['firstCheck']);
+
+type ValuesFor<Texts, Names extends string = Exclude<PlaceholdersIn<FormsOf<Texts>>, 'suspect' | 'suspects'>> = [Names] extends [never]
   ? { readonly values?: undefined }
   : { readonly values: Readonly<Record<Names, string | number>> };
 
-type VariantsOf<Id extends FindingId> = {
-  [Variant in keyof Placeholders[Id]]: { readonly id: Id } & Varied<Variant> &
-    Valued<Placeholders[Id][Variant] extends string ? Placeholders[Id][Variant] : never>;
-}[keyof Placeholders[Id]];
+type VariantsOf<Definition> = Definition extends { readonly variants: infer Variants } ? Variants : Record<never, never>;
+
+type Named<Definition extends KnownDefinition, Variants = VariantsOf<Definition>> = {
+  readonly id: Definition['id'];
+  /** A second variant, which is applied after the first. It stands for what the failing component said. */
+  readonly refinement?: keyof Variants | undefined;
+} & (
+  | ({ readonly variant?: undefined } & ValuesFor<TextsOf<Definition, unknown>>)
+  | { [Name in keyof Variants]: { readonly variant: Name } & ValuesFor<TextsOf<Definition, Variants[Name]>> }[keyof Variants]
+);
 
 /**
- * Which finding it is: its id, the variant of its page where the circumstances ask for one, and a value for each placeholder. Where the id is
- * one of several that have variants, write `variant: undefined` for none: the compiler tells them apart by what is written only.
+ * How a rule names a finding: its id, a variant where the circumstances call for one, and a value for each placeholder. If the id is one of
+ * several that have variants, write `variant: undefined` for none, because the compiler tells them apart only by the keys that are written.
  */
-export type NamedFinding = { [Id in FindingId]: VariantsOf<Id> }[FindingId];
+export type NamedFinding = { [Definition in KnownDefinition as Definition['id']]: Named<Definition> }[FindingId];
 
-/** A finding that its page names by `when`: the data of a result fill its placeholders. */
-export interface PageName {
-  readonly page: { readonly id: FindingId; readonly variants: readonly string[] };
-  readonly data: Readonly<Record<string, string>>;
+/** A finding whose variants and values were computed from a match. Names that are no variant of the finding change nothing. */
+export interface MatchedFinding {
+  readonly id: FindingId;
+  readonly variants: readonly (string | undefined)[];
+  readonly values: Readonly<Record<string, string>>;
 }

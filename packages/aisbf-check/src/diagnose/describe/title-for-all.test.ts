@@ -17,7 +17,7 @@ it('calls a node so once', () => {
   expect(titleForAll('failures-correlate-with-node', titles)).toBe('Failures correlate with a node');
 });
 
-it('reads a title by its page', () => {
+it('reads a title by its definition', () => {
   const title = '1 failure in tls does not correlate with any component';
   expect([titleValues('unattributed', title), titleValues('no-such-finding', title)]).toEqual([{ checks: 'tls' }, undefined]);
 });

@@ -1,7 +1,6 @@
-import { catalogue } from '../findings/catalogue.js';
-import { formsOf, type Text } from '../findings/catalogue-entry.js';
+import { findDefinition } from '../findings/catalogue.js';
+import { formsOf, PLACEHOLDER } from '../findings/definition.js';
 
-const PLACEHOLDER = /\{(\w+)\}/g;
 /** What stands for names that differ from cluster to cluster: they are those of nodes. */
 const GENERAL: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };
 
@@ -9,10 +8,9 @@ type Values = Readonly<Record<string, string>>;
 
 /** The titles that a finding can have, with those of its variants. */
 function templatesOf(id: string): readonly string[] {
-  const entry = Object.entries(catalogue).find(([known]) => known === id)?.[1];
+  const entry = findDefinition(id);
   if (entry === undefined) return [];
-  const variants: Readonly<Record<string, { readonly title?: Text }>> = entry.variants ?? {};
-  return [entry.title, ...Object.values(variants).flatMap(({ title }) => title ?? [])].flatMap(formsOf);
+  return [entry.title, ...Object.values(entry.variants ?? {}).flatMap(({ title }) => title ?? [])].flatMap(formsOf);
 }
 
 function valuesBy(template: string, title: string): Values | undefined {
@@ -26,7 +24,7 @@ function valuesBy(template: string, title: string): Values | undefined {
   return match === null ? undefined : Object.fromEntries(names.map((name, at) => [name, match[at + 1] ?? '']));
 }
 
-/** What stands in the title of a finding for the placeholders of its page: `{ suspect: 'n3' }`. */
+/** What stands in the title of a finding for the placeholders of its definition: `{ suspect: 'n3' }`. */
 export function titleValues(id: string, title: string): Values | undefined {
   for (const template of templatesOf(id)) {
     const values = valuesBy(template, title);

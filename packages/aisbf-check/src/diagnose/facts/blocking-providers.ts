@@ -1,6 +1,6 @@
 import { isPlainObject, uniqBy } from 'es-toolkit';
 import { readResponse } from '../../contracts/reading.js';
-import { groupedBy, nodesOf, unique } from '../../judge/result-queries.js';
+import { groupedBy, hasCode, nodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
@@ -54,7 +54,7 @@ const promptOf = ({ question: { body } }: HttpObservation): string => JSON.strin
 export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   // A node also stands still while it waits for a store, and every provider looks slow then.
-  if (!sent.some(showsStandstill) || view.cells.some(({ verdict }) => verdict.code === 'store-unreachable')) return [];
+  if (!sent.some(showsStandstill) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   // The response cache serves a repeated prompt, so only the first chat with each prompt reached the provider.
   const firstChats = uniqBy(
     sent.filter(measuresProvider).toSorted((a, b) => a.atMs - b.atMs),

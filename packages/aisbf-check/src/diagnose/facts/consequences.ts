@@ -2,10 +2,12 @@ import {
   balancerChats,
   casesOf,
   count,
+  dataIs,
   didNotPass,
   directCasesOn,
   failed,
   failedWith,
+  hasCode,
   map,
   nodesOf,
   numberIn,
@@ -21,15 +23,12 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 /** Not judged, or not to be told, because something else was in the way. Not: an effect, the budget, an interruption. */
 export function isBlocked(testCase: JudgedCase): boolean {
-  const { status, code } = testCase.verdict;
-  if (status === 'unknown') return code === 'inconclusive' || code === 'in-cooldown' || code === 'query-failed';
+  const { status } = testCase.verdict;
+  if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
   if (status !== 'not-evaluated') return false;
-  // Without a header that names the upstream, reach cannot be told whatever the cause.
-  if (testCase.cell.part === 'reach' && code === 'need-missing') return false;
-  if (code === 'need-missing') return true;
-  return (
-    code === 'withheld' && ['would-trip-cooldown', 'need-missing', 'known-slow', 'not-asked'].includes(text(testCase, 'because') ?? '')
-  );
+  // Without a header that names the upstream, reach cannot be evaluated whatever the cause.
+  if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
+  return hasCode(testCase, 'withheld') && dataIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'not-asked');
 }
 
 /** A stream that came at once, where every response is held for longer than such a stream takes elsewhere: it was complete by then. */
@@ -38,7 +37,7 @@ export const isStreamWithin = (testCase: JudgedCase, heldMs: number): boolean =>
 
 /** Test cases of other nodes that had nobody left to agree with. */
 export const withoutPeers = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter((testCase) => testCase.verdict.code === 'inconclusive' && text(testCase, 'because') === 'nobody-to-compare-with');
+  view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && text(testCase, 'because') === 'nobody-to-compare-with');
 
 /** Everything on a node that did not pass, the balancer's reach of it included, and those that could not be compared with it. */
 export const failingOn = (view: RunView, node: string): readonly JudgedCase[] => [
@@ -68,8 +67,7 @@ export const likeItsTwinOn =
   (view: RunView, node: string) =>
   (testCase: JudgedCase): boolean =>
     sameChatOnEachNode(view, testCase).some(
-      (twin) =>
-        twin.cell.node === node && failed(twin) && (twin.verdict.code === testCase.verdict.code || twin.verdict.code === 'no-answer'),
+      (twin) => twin.cell.node === node && failed(twin) && (twin.verdict.code === testCase.verdict.code || hasCode(twin, 'no-answer')),
     );
 
 /** Whether failures among the balancer's answers fall to these nodes: by name, or by a share that fits where no header names them. */
@@ -92,6 +90,6 @@ export const readsFrom = (view: RunView, nodes: readonly string[]): readonly Jud
   casesOf(view, 'shared-cache').filter(
     (testCase) =>
       testCase.cell.part === 'read' &&
-      ((testCase.verdict.status === 'not-evaluated' && testCase.verdict.code === 'need-missing') ||
+      ((testCase.verdict.status === 'not-evaluated' && hasCode(testCase, 'need-missing')) ||
         (failedWith(testCase, 'not-served-from-cache') && nodes.includes(text(testCase, 'writer') ?? ''))),
   );

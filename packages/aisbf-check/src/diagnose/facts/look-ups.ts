@@ -5,6 +5,7 @@ import {
   count,
   didNotPass,
   failedWith,
+  hasCode,
   healthCases,
   isChat,
   isUser,
@@ -63,17 +64,19 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
   ];
 }
 
+/** The same, but only if some look-up has failed. */
+export const effectsOfFailedLookUps = (view: RunView): readonly JudgedCase[] =>
+  failedLookUps(view).length === 0 ? [] : withoutDatabase(view);
+
 const REDIS_CHECKS: readonly string[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
 
 /** What cannot be told of caches while Redis itself is not well. */
 export const untestedCache = (view: RunView): readonly JudgedCase[] =>
-  REDIS_CHECKS.flatMap((check) => casesOf(view, check)).filter(
-    (testCase) => isBlocked(testCase) || testCase.verdict.code === 'store-unreachable',
-  );
+  REDIS_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => isBlocked(testCase) || hasCode(testCase, 'store-unreachable'));
 
 /** The store that gave a test case no response: a check of the cache may read the database first, to know what to look for. */
 export function silentStore(testCase: JudgedCase): string | undefined {
-  if (testCase.verdict.code !== 'store-unreachable') return undefined;
+  if (!hasCode(testCase, 'store-unreachable')) return undefined;
   return (
     text(testCase, 'setting')?.split('.')[0] ??
     (REDIS_CHECKS.includes(testCase.cell.check) || testCase.cell.part === 'redis' ? 'redis' : 'mysql')

@@ -4,6 +4,7 @@ import {
   directCasesOn,
   directChatsOn,
   failedWith,
+  hasCode,
   healthCases,
   nodesOf,
   passed,
@@ -28,7 +29,7 @@ export const unreachableNodes = oncePer((view: RunView): ReadonlySet<string> => 
     const cases = directCasesOn(view, node).filter(concernsResponses);
     const health = healthCases(view).some((testCase) => testCase.cell.node === node && failedWith(testCase, 'no-answer'));
     const failures = cases.filter((testCase) => testCase.verdict.status === 'fail');
-    return health && !cases.some(passed) && failures.every((testCase) => testCase.verdict.code === 'no-answer');
+    return health && !cases.some(passed) && failures.every((testCase) => hasCode(testCase, 'no-answer'));
   });
   return new Set(silent);
 });

@@ -3,6 +3,7 @@ import {
   directCasesOn,
   directChats,
   failedWith,
+  failsWithSameCode,
   isChat,
   nodesOf,
   passed,
@@ -23,7 +24,7 @@ export const isTurnedAway = (testCase: JudgedCase): boolean =>
 export function failsAsWhole(view: RunView, node: string, like: JudgedCase): boolean {
   const own = directCasesOn(view, node);
   if (isTurnedAway(like)) return own.some(isTurnedAway);
-  const alike = own.filter((testCase) => failedWith(testCase, like.verdict.code));
+  const alike = own.filter((testCase) => failsWithSameCode(testCase, like));
   const isNeverInTime = failedWith(like, 'too-slow') && !own.some((testCase) => testCase.cell.check === 'latency' && passed(testCase));
   return alike.some((testCase) => isNeverInTime || !isChat(testCase));
 }
@@ -42,8 +43,7 @@ export function areNodesOwn(view: RunView, failures: readonly JudgedCase[]): boo
   const others = nodesOf(view).filter((node) => node !== first.cell.node && !sickNodes(view).has(node));
   const controls = new Set(others.filter((node) => !failsAsWhole(view, node, first)));
   const elsewhere = chats.flatMap((testCase) => sameChatOnEachNode(view, testCase)).filter(({ cell }) => controls.has(cell.node ?? ''));
-  if (elsewhere.some((twin) => failedWith(twin, first.verdict.code)) || (controls.size < others.length && !elsewhere.some(passed)))
-    return false;
+  if (elsewhere.some((twin) => failsWithSameCode(twin, first)) || (controls.size < others.length && !elsewhere.some(passed))) return false;
   return providersIn(chats) > 1 || providersIn(directChats(view)) === 1 || failures.length > chats.length;
 }
 

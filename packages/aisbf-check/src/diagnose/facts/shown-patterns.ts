@@ -24,6 +24,12 @@ export const seriesAt = (view: RunView, kind: Component['kind'], id: string | un
 
 export const shownBy = oncePer(({ samples }: Series) => failurePatternOf(samples));
 
+/** The pattern in which the requests of a component fail, if they show one. */
+export function patternAt(view: RunView, kind: Component['kind'], id: string | undefined): PatternName | undefined {
+  const series = seriesAt(view, kind, id);
+  return series && shownBy(series)?.pattern;
+}
+
 const failedKeys = oncePer(({ samples }: Series) => new Set(failuresIn(samples).map(({ key }) => key)));
 
 export const restsOn = ({ verdict }: JudgedCase, series: Series): boolean => verdict.evidence.some((key) => failedKeys(series).has(key));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { catalogue } from './catalogue.js';
-import { type CatalogueEntry, formsOf } from './catalogue-entry.js';
+import { type CatalogueEntry, catalogue } from './catalogue.js';
+import { formsOf } from './definition.js';
 
 /** What a usual cluster has in the place of a placeholder. */
 const USUAL: Readonly<Record<string, string>> = {
@@ -59,7 +59,7 @@ const SUSPECTS: readonly (readonly [RegExp, string])[] = [
   [/./, 'aisbf-2'],
 ];
 
-function titlesOf(id: string, { title, variants = {} }: CatalogueEntry): readonly string[] {
+function titlesOf({ id, title, variants = {} }: CatalogueEntry): readonly string[] {
   const suspect = SUSPECTS.find(([ids]) => ids.test(id))?.[1] ?? '';
   const texts = [title, ...Object.values(variants).flatMap((variant) => variant.title ?? [])].flatMap(formsOf);
   return [...new Set(texts)].map((text) =>
@@ -67,12 +67,12 @@ function titlesOf(id: string, { title, variants = {} }: CatalogueEntry): readonl
   );
 }
 
-const titles = Object.entries(catalogue).map(([id, entry]) => ({ id, titles: titlesOf(id, entry) }));
+const titles = catalogue.flatMap(titlesOf);
 
 it('titles have no malformed placeholder', () => {
-  expect(titles.flatMap((one) => one.titles).filter((title) => /[{}]/.test(title))).toEqual([]);
+  expect(titles.filter((title) => /[{}]/.test(title))).toEqual([]);
 });
 
 it('titles have 70 characters at most', () => {
-  expect(titles.flatMap((one) => one.titles).filter((title) => title.length > 70)).toEqual([]);
+  expect(titles.filter((title) => title.length > 70)).toEqual([]);
 });

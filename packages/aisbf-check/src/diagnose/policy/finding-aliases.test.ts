@@ -6,7 +6,7 @@ import { diagnoseFully } from '../diagnose.js';
 import { catalogue } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
 
-const findingIds = Object.keys(catalogue);
+const findingIds = catalogue.map<string>(({ id }) => id);
 const FORMER = ['nobody-needs-a-token', 'node-waits', 'node-errors', 'nothing-answers', 'provider-garbles', 'failures-follow-pair'];
 
 it.each(FORMER)('%s, as it was once called, is a finding of today', (id) => {

@@ -3,7 +3,7 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { catalogue } from '../findings/catalogue.js';
+import { catalogue, findDefinition } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
 
 /** `expires` is the last day that it holds, in UTC. */
@@ -26,8 +26,13 @@ const matches = (waiver: Waiver, finding: Finding): boolean =>
 
 /** Of an id that no finding has or had: the nearest one. */
 function unknownId(id: string): readonly string[] {
-  if (Object.hasOwn(catalogue, currentFindingId(id))) return [];
-  return [`no finding has the id ${id}${didYouMean(id, Object.keys(catalogue))}`];
+  if (findDefinition(currentFindingId(id)) !== undefined) return [];
+  return [
+    `no finding has the id ${id}${didYouMean(
+      id,
+      catalogue.map((finding) => finding.id),
+    )}`,
+  ];
 }
 
 /** What is wrong with a waiver itself. */

@@ -14,7 +14,7 @@ const goneWithout = oncePer((view: RunView) =>
   view.cells.filter((testCase) => ASPECTS.includes(testCase.cell.check) && isBlocked(testCase)),
 );
 
-/** The claim with the test cases that went without because of a chat it explains. */
+/** Extends the claim to the latency, cost and streaming cases that were blocked by a chat it explains. */
 export function withAspects(view: RunView, claim: Claim): Claim {
   const without = goneWithout(view);
   if (without.length === 0) return claim;

@@ -1,4 +1,4 @@
-import { casesNamed, judged, unique } from '../../judge/result-queries.js';
+import { casesNamed, hasCode, judged, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
@@ -32,7 +32,7 @@ const NO_RESPONSE: readonly string[] = ['no-answer', 'store-unreachable', 'gatew
 /** Whether nothing came back over the link that a claim is about: through the balancer a request takes another one. */
 function isSilent(testCase: JudgedCase, { finding }: Claim): boolean {
   const isBalancers = finding.culprits.some(({ factor }) => factor === 'entry');
-  return ['no-answer', 'store-unreachable'].includes(testCase.verdict.code) && (testCase.cell.entry === 'balancer') === isBalancers;
+  return hasCode(testCase, 'no-answer', 'store-unreachable') && (testCase.cell.entry === 'balancer') === isBalancers;
 }
 
 const responded = (testCase: JudgedCase): boolean => judged(testCase) && !NO_RESPONSE.includes(testCase.verdict.code);

@@ -1,4 +1,6 @@
-import { groupBy, maxBy } from 'es-toolkit';
+import { groupBy, maxBy, partition } from 'es-toolkit';
+import { didNotPass, failed } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
 import { type Outranks, outranks } from './outranks.js';
@@ -85,4 +87,10 @@ export function choose(
   const stillOpen = new Set([...open].filter((id) => !explained.has(id)));
   const alone = claims.filter(({ standsAlone }) => standsAlone);
   return [...new Set([...forRed, ...cover(withoutRed, stillOpen, isPreferred), ...alone])];
+}
+
+/** {@link choose} as a step of the resolver. */
+export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const [failing, inconclusive] = partition(view.cells.filter(didNotPass), failed);
+  return choose(claims, new Set(failing.map(({ id }) => id)), new Set(inconclusive.map(({ id }) => id)));
 }

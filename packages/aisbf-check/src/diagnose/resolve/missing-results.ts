@@ -1,5 +1,5 @@
 import { isUndeclared } from '../../checks/core/results.js';
-import { casesNamed, failed } from '../../judge/result-queries.js';
+import { casesNamed, failed, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -118,8 +118,8 @@ export function missingResults(view: RunView, known: readonly Known[]): readonly
     return accounts.some((accountsFor) => accountsFor(testCase, troubles));
   });
   const roots = [...casesNamed(view, new Set(serious.flatMap(({ cells }) => cells))), ...direct].filter(
-    ({ verdict }) => verdict.code !== 'withheld',
+    (testCase) => !hasCode(testCase, 'withheld'),
   );
-  const heldBack = open.filter((testCase) => testCase.verdict.code === 'withheld' && roots.some((root) => isHeldBackFor(testCase, root)));
+  const heldBack = open.filter((testCase) => hasCode(testCase, 'withheld') && roots.some((root) => isHeldBackFor(testCase, root)));
   return [...new Set([...direct, ...heldBack].map(({ id }) => id))];
 }

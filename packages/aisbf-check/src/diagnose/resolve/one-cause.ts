@@ -1,6 +1,11 @@
+import { nodesOf } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Attribution } from '../locate/cases/attribution.js';
+import { isFailure } from '../locate/cases/observations.js';
+import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
+import { locatedClaims } from './located-claims.js';
 
 const nameOf = (suspects: readonly Suspect[]): string =>
   suspects
@@ -34,7 +39,7 @@ function onEveryNode(claims: readonly Claim[], { culprits }: Attribution, nodes:
 }
 
 /** Whether a claim may turn out to be a part of another cause. */
-export const canBePart = ({ finding }: Claim): boolean =>
+const canBePart = ({ finding }: Claim): boolean =>
   finding.culprits.some(({ factor }) => factor === 'node' || BEHIND_NODES.includes(factor));
 
 /**
@@ -44,7 +49,7 @@ export const canBePart = ({ finding }: Claim): boolean =>
  *
  * @returns the claims that remain, and the causes that take the place of others
  */
-export function withOneCause(
+function withOneCause(
   claims: readonly Claim[],
   attributions: readonly Attribution[],
   nodes: readonly string[],
@@ -65,4 +70,19 @@ export function withOneCause(
     if (!left.some(({ finding }) => nameOf(finding.culprits) === cause)) causes.push(attribution);
   }
   return { claims: left, causes };
+}
+
+/** A single claim that explains every failure cannot be part of a larger cause. Skipping the search then saves half of a diagnosis. */
+function canHaveParts(view: RunView, claims: readonly Claim[]): boolean {
+  const possible = claims.filter(canBePart).length;
+  if (possible !== 1) return possible > 1;
+  const explained = new Set(claims.flatMap(({ explains }) => explains));
+  return view.cells.some((testCase) => isFailure(testCase) && !explained.has(testCase.id));
+}
+
+/** Replaces claims that each describe a part of one cause with the cause that the statistical engine locates. */
+export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  if (!canHaveParts(view, claims)) return claims;
+  const { claims: remaining, causes } = withOneCause(claims, attributionsOf(view, new Set()), nodesOf(view));
+  return [...remaining, ...locatedClaims(view, causes)];
 }

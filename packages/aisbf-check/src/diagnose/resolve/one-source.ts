@@ -1,5 +1,5 @@
 import { countBy, maxBy, partition } from 'es-toolkit';
-import { casesNamed, count, didNotPass, failed, failedWith, servedNode } from '../../judge/result-queries.js';
+import { casesNamed, count, didNotPass, failed, failedWith, hasCode, type ResultCode, servedNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failuresIn } from '../../patterns/sample.js';
 import type { Series } from '../../patterns/series.js';
@@ -11,7 +11,14 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
 /** What checks conclude from a row or key that is missing, as it is after a failed write or read. */
-const MISSING = ['key-nowhere', 'not-served-from-cache', 'keys-vanish', 'usage-not-written', 'usage-lost', 'login-failed'];
+const MISSING: readonly ResultCode[] = [
+  'key-nowhere',
+  'not-served-from-cache',
+  'keys-vanish',
+  'usage-not-written',
+  'usage-lost',
+  'login-failed',
+];
 
 /** Whether a test case met one of the failures at a source: on record, or in a request that only its result shows. */
 function follows(view: RunView, testCase: JudgedCase, source: Series): boolean {
@@ -23,7 +30,7 @@ function follows(view: RunView, testCase: JudgedCase, source: Series): boolean {
       );
     return kind === 'node' ? servedNode(testCase) === id : testCase.cell.entry === 'balancer';
   });
-  const isOfStore = failedWith(testCase, ...MISSING) || ['store-unreachable', 'query-failed'].includes(testCase.verdict.code);
+  const isOfStore = failedWith(testCase, ...MISSING) || hasCode(testCase, 'store-unreachable', 'query-failed');
   const isAnonymous = count(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
   return meets && (isBlocked(testCase) || isAnonymous || (source.site.at(-1)?.kind === 'store' && isOfStore));
 }
@@ -32,7 +39,7 @@ function generalClaim(source: Series): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const [said, times] = maxBy(Object.entries(countBy(failuresIn(source.samples), (one) => one.said ?? '')), ([, n]) => n) ?? [];
   return makeClaim('one-source', {
-    finding: { page: { id: 'requests-fail', variants: [site, shownBy(source)?.pattern ?? ''] }, data: {} },
+    finding: { id: 'requests-fail', variants: [site, shownBy(source)?.pattern], values: {} },
     suspects: suspectsAt(source),
     facts: [`${times} x ${said}`],
     explains: [],
@@ -72,10 +79,10 @@ function withSource(view: RunView, claims: readonly Claim[], source: Series): re
 }
 
 /**
- * A component that fails a part of its requests spoils test cases of every kind, and each kind has a name. All that stands on its failed
- * exchanges is one finding: the one that names it, else the general one.
+ * A component that fails a part of its requests spoils test cases of every kind, and each kind has its own finding. This step merges all claims
+ * that rest on its failed exchanges: into the claim that names the component, or else into `requests-fail`.
  */
-export function withOneSource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (view.vantages !== undefined || !view.cells.some(didNotPass)) return claims;
   return sourcesIn(seriesIn(view)).reduce((left, source) => withSource(view, left, source), claims);
 }

@@ -4,7 +4,7 @@ import { catalogue } from '../findings/catalogue.js';
 export type Outranks = (one: string, other: string) => boolean;
 
 /**
- * The partial order that pages state under `outranks`, with what follows from it: a finding also outranks what those below it outrank.
+ * The partial order that definitions state under `outranks`, with what follows from it: a finding also outranks what those below it outrank.
  * @throws {Error} if a finding outranks itself in the end
  */
 export function orderOf(stated: Readonly<Record<string, readonly string[]>>): Outranks {
@@ -13,9 +13,7 @@ export function orderOf(stated: Readonly<Record<string, readonly string[]>>): Ou
     const known = below.get(id);
     if (known !== undefined) return known;
     if (above.includes(id))
-      throw new Error(
-        `Failed to order findings: ${[...above, id].join(' outranks ')}. Please remove one of these from the front matter of their pages.`,
-      );
+      throw new Error(`Failed to order findings: ${[...above, id].join(' outranks ')}. Please remove one of these from their definitions.`);
     const direct = stated[id] ?? [];
     const all = new Set([...direct, ...direct.flatMap((one) => [...belowOf(one, [...above, id])])]);
     below.set(id, all);
@@ -26,4 +24,4 @@ export function orderOf(stated: Readonly<Record<string, readonly string[]>>): Ou
 }
 
 /** The order of the findings in the catalogue. */
-export const outranks: Outranks = orderOf(Object.fromEntries(Object.entries(catalogue).map(([id, entry]) => [id, entry.outranks ?? []])));
+export const outranks: Outranks = orderOf(Object.fromEntries(catalogue.map((finding) => [finding.id, finding.outranks ?? []])));

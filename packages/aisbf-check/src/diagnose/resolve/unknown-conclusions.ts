@@ -1,28 +1,35 @@
-import { once } from 'es-toolkit';
 import { allChecks } from '../../checks/registry.js';
-import { casesNamed, failed } from '../../judge/result-queries.js';
+import { casesNamed, failed, hasCode, type ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { catalogue } from '../findings/catalogue.js';
+import { detectionsOf } from '../findings/definition.js';
 import { mayBeChance } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-const knownWords = once(() => {
-  const rows = Object.values(catalogue).flatMap((page) => [page, ...Object.values(page.variants ?? {})]);
-  return new Set(JSON.stringify(rows.map(({ when, brings }) => [when, brings])).match(/[\w-]+/g));
-});
+/** The codes that some definition accounts for. Those written out here occur only in a `where` or among the effects. */
+const KNOWN_CODES: readonly ResultCode[] = [
+  ...catalogue.flatMap(detectionsOf).flatMap(({ codes = [] }) => codes),
+  'balancer-failed',
+  'differs',
+  'login-failed',
+  'not-as-declared',
+  'row-not-seen',
+  'token-unknown',
+  'upstream-failed',
+];
 
-/** A user's own check has its own code for any failure, even for the effect of a known cause. */
+/** Checks of users do not count: they have their own code for any failure, even for the effect of a known cause. */
 const isUnknownConclusion = (testCase: JudgedCase): boolean =>
   failed(testCase) &&
   !mayBeChance(testCase) &&
-  !knownWords().has(testCase.verdict.code) &&
+  !hasCode(testCase, ...KNOWN_CODES) &&
   allChecks.some(({ id }) => id === testCase.cell.check);
 
 /**
- * A conclusion that no page or rule knows forbids the names there that stand on single responses: it may be their cause, and they would hide it as
- * their effect. The attribution then names the component, in the check's own sentence.
+ * Drops the claims that rest on single responses only, and would explain away a conclusion that no definition or rule knows. That conclusion may
+ * be their cause. The statistical attribution then names the component, and quotes the sentence of the check.
  */
-export function withoutGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const named = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));
   const unknown = new Set(view.cells.filter((testCase) => isUnknownConclusion(testCase) && !named.has(testCase.id)).map(({ id }) => id));
   const isGuess = ({ restsOn, explains }: Claim): boolean =>

@@ -17,12 +17,15 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { failurePatternOf, NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { type Shown, sampleOf } from '../../patterns/sample.js';
 import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
-import { inCommon } from '../describe/in-common.js';
 import { inTheirWords } from '../describe/in-their-words.js';
+import { scopeFacts } from '../describe/scope-text.js';
+import { classifyBalancerErrors } from '../facts/balancer-errors.js';
 import { isBlocked } from '../facts/consequences.js';
+import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { sickNodes } from '../facts/node-states.js';
-import { balancerSuspect, type ClaimParts, nodeSuspect } from '../make-claim.js';
+import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
+import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { againstBalancer } from './balancer-claim.js';
 
@@ -209,17 +212,17 @@ function fails(view: RunView, own: Own, errors: readonly Responded[]): readonly 
   );
   const pauseMs = shown?.pattern === 'after-idling' && !isRejection ? shown.limit : undefined;
   const cause = errors.some(({ reading }) => NO_UPSTREAM.test(reading.words)) ? 'ejects' : pauseMs ? 'after-pauses' : undefined;
+  const scope = scopeOfErrors(errors, own.all);
   return claimed(view, errors, {
     finding: isSome
-      ? { id: 'balancer-returns-errors', variant: isRejection ? 'rejects' : cause }
-      : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request' },
+      ? {
+          id: 'balancer-returns-errors',
+          variant: isRejection ? 'rejects' : cause,
+          refinement: failsOnlyStreams(scope) ? 'streams' : undefined,
+        }
+      : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request', refinement: classifyBalancerErrors(errors, scope) },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [
-      shareOf(own, errors),
-      ...inCommon(errors, own.all),
-      ...(node ? [`all of them on requests that it sent to ${node}`] : []),
-      DIRECTLY,
-    ],
+    facts: [shareOf(own, errors), ...scopeFacts(scope), ...(node ? [`all of them on requests that it sent to ${node}`] : []), DIRECTLY],
     next: pauseMs
       ? probeBalancer(view, 4 * nodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
       : again(view, first.request, reads, Math.min(100, Math.ceil(4 / share))),

@@ -1,9 +1,10 @@
 import { balancerShare, directCasesOn, failedWith, map, nodesOf, passed, responsesCase, servedNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { comparisonOf } from '../describe/balancer-text.js';
 import { isBlocked, responsesFallTo, throughBalancer } from '../facts/consequences.js';
-import { balancerSuspect, nodeSuspect } from '../make-claim.js';
+import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
-import { againstBalancer, comparisonOf } from './balancer-claim.js';
+import { againstBalancer } from './balancer-claim.js';
 
 const isServedBy = (testCase: JudgedCase, nodes: readonly string[]): boolean => nodes.includes(servedNode(testCase) ?? '');
 

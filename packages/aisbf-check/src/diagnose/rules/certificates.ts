@@ -1,4 +1,15 @@
-import { casesOf, count, didNotPass, failed, failedWith, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
+import {
+  casesOf,
+  count,
+  didNotPass,
+  failed,
+  failedWith,
+  nodesOf,
+  plural,
+  type ResultCode,
+  text,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -6,14 +17,15 @@ import { showCertificate } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { briefly } from '../describe/suspect-names.js';
 import { failingOn, isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
-import { balancerSuspect, everything, makeClaim, nodeSuspect } from '../make-claim.js';
+import { balancerSuspect, everything, nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
 interface Kind {
   /** Of the result, and of the finding. */
-  readonly code: string;
+  readonly code: ResultCode;
   /** Test cases with equal words have one cause. */
   readonly sameCause: (testCase: JudgedCase) => string;
   /** @param where the names of the places: for a title, and all of them */
@@ -44,9 +56,10 @@ const kinds: readonly Kind[] = [
     finding(variant, { place }, testCase) {
       const problem = text(testCase, 'problem') ?? '';
       // A code is about the authority. OpenSSL's own words are about the certificate itself, which no tls.ca repairs.
-      return problem.includes(' ')
-        ? { id: 'certificate-untrusted', variant: variant === undefined ? 'defect' : `${variant}-defect`, values: { place, problem } }
-        : { id: 'certificate-untrusted', variant, values: { place, issuer: text(testCase, 'issuer') ?? '' } };
+      if (problem.includes(' '))
+        return { id: 'certificate-untrusted', variant: variant === undefined ? 'defect' : `${variant}-defect`, values: { place, problem } };
+      const refinement = problem === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' ? 'no-issuer' : undefined;
+      return { id: 'certificate-untrusted', variant, refinement, values: { place, issuer: text(testCase, 'issuer') ?? '' } };
     },
   },
   {

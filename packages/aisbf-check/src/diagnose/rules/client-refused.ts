@@ -11,7 +11,8 @@ import { inTheirWords } from '../describe/in-their-words.js';
 import { withoutPeers } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { isTurnedAway } from '../facts/partial-failures.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 const BALANCER = 'balancer';

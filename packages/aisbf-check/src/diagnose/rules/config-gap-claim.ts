@@ -1,11 +1,12 @@
-import { failed, failedWith, flag, nodesOf, servedNode, texts, unique } from '../../judge/result-queries.js';
+import { failed, failedWith, flag, hasCode, nodesOf, servedNode, texts, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { briefly, inFull } from '../describe/suspect-names.js';
 import type { ConfigGap } from '../facts/config-gaps.js';
 import { isBlocked } from '../facts/consequences.js';
 import { itemName } from '../facts/node-listings.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
 /**
@@ -43,7 +44,7 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
   return view.cells.filter((testCase) => {
     const node = servedNode(testCase);
     if (!routes.includes(testCase.cell.route ?? '') || (node !== undefined && !lacking.includes(node))) return false;
-    return isBlocked(testCase) || (failed(testCase) && testCase.verdict.code !== 'no-answer');
+    return isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'));
   });
 }
 

@@ -13,17 +13,19 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Refusal } from '../../model/refusal.js';
 import { probeIdentity } from '../describe/follow-up.js';
 import { isBlocked } from '../facts/consequences.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
+import { everything } from '../facts/suspects.js';
 import { ownerFacts } from '../facts/token-owners.js';
-import { everything, makeClaim } from '../make-claim.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { exchangedTokens } from './exchanged-tokens.js';
 
 interface CredentialMistake {
   readonly id: 'token-lacks-scope' | 'username-differs' | 'wrong-route-prefix' | 'token-unknown-everywhere';
-  readonly refusals: readonly string[];
+  readonly refusals: readonly Refusal[];
 }
 
 const patterns: readonly CredentialMistake[] = [
@@ -59,7 +61,7 @@ function lackingIt(view: RunView, known: Known, id: string): readonly JudgedCase
   return spared(trueKind) && spared(declaredKind) ? [] : view.cells.filter(isBlocked);
 }
 
-function explained(view: RunView, known: Known, id: string, refusals: readonly string[]): readonly JudgedCase[] {
+function explained(view: RunView, known: Known, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
   const own = view.cells.filter((testCase) => itemAs(view, testCase) === id);
   // A token taken for what it is not is refused, or let in, at other places than those it is declared for.
   const refusedHere = own.filter(

@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { directChats, failed, passed, plural } from '../../judge/result-queries.js';
+import { directChats, failed, hasCode, passed, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { inFull } from '../describe/suspect-names.js';
 import { isBlocked } from '../facts/consequences.js';
@@ -24,7 +24,7 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
     facts: [`the ${itemName(item)} ${contents} on ${plural(emptyOn.length, 'node')}, so it cannot serve a chat`],
     explains: view.cells.filter(
       (testCase) =>
-        routes.includes(testCase.cell.route ?? '') && (isBlocked(testCase) || (failed(testCase) && testCase.verdict.code !== 'no-answer')),
+        routes.includes(testCase.cell.route ?? '') && (isBlocked(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer'))),
     ),
   });
   return [{ ...claim, standsAlone: true }];

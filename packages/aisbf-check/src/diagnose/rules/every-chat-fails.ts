@@ -1,8 +1,9 @@
-import { directChats, failedWith, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
+import { directChats, failedWith, hasCode, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isBlocked, responsesFallTo } from '../facts/consequences.js';
 import { sickNodes, timedOut } from '../facts/node-states.js';
-import { type ClaimParts, everything, makeClaim } from '../make-claim.js';
+import { everything } from '../facts/suspects.js';
+import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 const broken = [
@@ -44,7 +45,7 @@ function propose(view: RunView): readonly Claim[] {
   const providers = unique(red.flatMap((testCase) => (providersOf(testCase).length === 1 ? providersOf(testCase) : [])));
   const everywhere = nodes.length > 0 && nodes.every((node) => red.some(({ cell }) => cell.node === node));
   // A store that does not answer here either is reason enough.
-  const isStore = view.cells.some(({ verdict }) => verdict.code === 'store-unreachable');
+  const isStore = view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'));
   // Where all are completed and late, it is how slow the nodes are (`every-node`).
   if (!everywhere || providers.length < 2 || chats.some(passed) || red.every(isSlow) || isStore) return [];
   const variant = variantFor(red);

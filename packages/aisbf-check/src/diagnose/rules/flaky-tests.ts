@@ -5,7 +5,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import { inFull } from '../describe/suspect-names.js';
 import { takesPart } from '../facts/factors.js';
-import { everything, makeClaim } from '../make-claim.js';
+import { everything } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
 /** Fewer flaky tests of one check are only a remark. */

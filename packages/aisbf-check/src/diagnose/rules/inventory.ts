@@ -17,7 +17,8 @@ import { oncePer } from '../../model/once.js';
 import { configGaps } from '../facts/config-gaps.js';
 import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { openNodes } from '../facts/node-states.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 

@@ -3,11 +3,14 @@ import { areClosedInFront } from '../../contracts/exchange.js';
 import { count, directCasesOn, directChats, failed, failedWith, groupedBy, nodesOf, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
-import { inCommon } from '../describe/in-common.js';
 import { inTheirWords } from '../describe/in-their-words.js';
+import { scopeFacts } from '../describe/scope-text.js';
 import { isBlocked, responsesFallTo, throughBalancer, withoutPeers } from '../facts/consequences.js';
+import { mostFrequentResponse } from '../facts/error-responses.js';
+import { scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
-import { everything, makeClaim, nodeSuspect } from '../make-claim.js';
+import { everything, nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** Limits of clients and of bodies have findings of their own. */
@@ -44,16 +47,27 @@ function closedPaths(view: RunView, nodes: readonly string[]): readonly string[]
     : [];
 }
 
+/** nginx says this to a client whose certificate is missing or invalid. */
+const CLIENT_CERTIFICATE_ERROR = /No required SSL certificate|The SSL certificate error/;
+
+/** Chooses a variant by the most frequent error of each proxy. */
+function refinementFor(errorsByProxy: readonly (readonly Responded[])[]): 'success-page' | 'client-certificate' | undefined {
+  const responses = errorsByProxy.flatMap((errors) => mostFrequentResponse(errors) ?? []);
+  if (responses.some(({ status }) => status === 200)) return 'success-page';
+  return responses.some(({ quotation = '' }) => CLIENT_CERTIFICATE_ERROR.test(quotation)) ? 'client-certificate' : undefined;
+}
+
 /** One finding where every node has such errors: a firewall or proxy that they share, or one that blocks this machine. */
 function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
   const responses = [...nodes, 'balancer'].flatMap((place) => exchangesWith(view, place));
   const errors = responses.filter(isProxys);
   const closed = closedPaths(view, nodes);
+  const refinement = refinementFor([errors]);
   return makeClaim('node-proxy', {
     finding:
       closed.length === 0
-        ? { id: 'node-proxy-returns-errors', variant: 'every-node' }
-        : { id: 'node-proxy-returns-errors', variant: 'closes-paths', values: { paths: closed.join(', ') } },
+        ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
+        : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: closed.join(', ') } },
     suspects: [closed.length === 0 ? everything : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${inTheirWords(errors)}`],
     explains: [
@@ -83,16 +97,17 @@ export const nodeProxy: Rule = {
     if (all.length > 1 && all.every((node) => failedFor(view, node).length > 0)) return [errorsOfEveryNode(view, all)];
     const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && failedFor(view, node).length > 0);
     if (nodes.length === 0) return [];
+    const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxys)));
     return [
       makeClaim('node-proxy', {
-        finding: { id: 'node-proxy-returns-errors', variant: replacesOnlyPages(view, nodes) ? 'replaces-pages' : undefined },
+        finding: { id: 'node-proxy-returns-errors', variant: replacesOnlyPages(view, nodes) ? 'replaces-pages' : undefined, refinement },
         suspects: nodes.map(nodeSuspect),
         facts: nodes.flatMap((node) => {
           const responses = exchangesWith(view, node);
           const errors = responses.filter(isProxys);
           return [
             `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${inTheirWords(errors)}`,
-            ...inCommon(errors, responses),
+            ...scopeFacts(scopeOfErrors(errors, responses)),
           ];
         }),
         explains: [

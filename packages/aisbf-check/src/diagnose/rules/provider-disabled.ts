@@ -4,7 +4,8 @@ import type { Observation } from '../../model/observation.js';
 import { controlsOf, type Standing, standings } from '../facts/controls.js';
 import { sickNodes } from '../facts/node-states.js';
 import { overProvider } from '../facts/over-provider.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** The direct asks of a provider through these nodes, when they were made. */

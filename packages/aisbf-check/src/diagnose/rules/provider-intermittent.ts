@@ -11,7 +11,8 @@ import { overProvider } from '../facts/over-provider.js';
 import { callsTo, causeIn, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
 import { routesGoOn } from '../facts/rotations.js';
 import { seriesAt, shownBy } from '../facts/shown-patterns.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** A provider says so itself; a proxy on one node's link to it does not. */

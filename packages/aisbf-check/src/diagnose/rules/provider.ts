@@ -9,7 +9,8 @@ import { overProvider } from '../facts/over-provider.js';
 import { isOwnError } from '../facts/own-error.js';
 import { causeIn, failedCallsTo, modelsOf } from '../facts/provider-calls.js';
 import { isCovered, routesGoOn, routesNaming } from '../facts/rotations.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 

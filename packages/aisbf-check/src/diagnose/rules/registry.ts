@@ -1,4 +1,3 @@
-import { pageRules } from '../name/page-rules.js';
 import type { Rule } from '../rule.js';
 import { balancerResponses } from './balancer-responses.js';
 import { balancerUpstreams } from './balancer-upstreams.js';
@@ -6,6 +5,7 @@ import { certificates } from './certificates.js';
 import { clientRefused } from './client-refused.js';
 import { credentials } from './credentials.js';
 import { defaultResponsePrefix } from './default-response-prefix.js';
+import { definitionRules } from './definition-rules.js';
 import { emptyRoutes } from './empty-routes.js';
 import { everyChatFails } from './every-chat-fails.js';
 import { inventory } from './inventory.js';
@@ -30,7 +30,7 @@ export const allRules: readonly Rule[] = [
   unmetExpectations,
   releaseDefects,
   queuedRequests,
-  ...pageRules,
+  ...definitionRules,
   certificates,
   unreachable,
   stoppedResponding,

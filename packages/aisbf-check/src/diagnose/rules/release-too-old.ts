@@ -1,7 +1,7 @@
 import { responseView } from '../../contracts/http-response.js';
 import { versionSchema } from '../../contracts/schemas.js';
 import { isBefore, lacksVersion, NEWEST_RELEASE, OLDEST_RELEASE, WITHOUT_VERSION } from '../../contracts/supported-releases.js';
-import { failedWith, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
+import { failedWith, hasCode, nodesOf, plural, text, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { saysMissing } from '../../model/mysql-missing.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
@@ -22,7 +22,7 @@ function oldReleaseOf(view: RunView, node: string): readonly string[] {
 /** What the contract expects, and an older release does not have yet: a path, a table, a column. */
 function needsLaterRelease(testCase: JudgedCase): boolean {
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
-  return failedWith(testCase, 'schema-incomplete') || (testCase.verdict.code === 'query-failed' && saysMissing(text(testCase, 'message')));
+  return failedWith(testCase, 'schema-incomplete') || (hasCode(testCase, 'query-failed') && saysMissing(text(testCase, 'message')));
 }
 
 /** Every node that responds is older than the oldest recorded release. */

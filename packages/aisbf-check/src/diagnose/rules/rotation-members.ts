@@ -3,7 +3,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isBlocked } from '../facts/consequences.js';
 import { controlsOf } from '../facts/controls.js';
-import { makeClaim, nodeSuspect } from '../make-claim.js';
+import { nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 const names = (all: readonly string[]): string => all.join(', ');

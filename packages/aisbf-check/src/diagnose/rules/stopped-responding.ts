@@ -1,8 +1,9 @@
-import { failed, failedWith, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import { failed, failedWith, hasCode, nodesOf, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { isBlocked, withoutPeers } from '../facts/consequences.js';
-import { everything, makeClaim } from '../make-claim.js';
+import { everything } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
 /** Fewer requests without a response may all be of one outage that had not ended yet. */
@@ -49,7 +50,7 @@ export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
     // Released nodes respond to nobody while they wait for a store.
-    if (nodesOf(view).length < 2 || view.cells.some(({ verdict }) => verdict.code === 'store-unreachable')) return [];
+    if (nodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { after, sinceMs, responses } = silence;

@@ -1,4 +1,4 @@
-import { failed, unique } from '../../judge/result-queries.js';
+import { failed, hasCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isBlocked } from '../facts/consequences.js';
 import { nodeListings } from '../facts/node-listings.js';
@@ -41,7 +41,7 @@ function claimFor(view: RunView, { rotation, missing, isEmpty }: Broken): readon
   const explains = view.cells.filter(
     (testCase) =>
       routes.includes(testCase.cell.route ?? '') &&
-      (isBlocked(testCase) || (isEmpty && failed(testCase) && testCase.verdict.code !== 'no-answer')),
+      (isBlocked(testCase) || (isEmpty && failed(testCase) && !hasCode(testCase, 'no-answer'))),
   );
   const claim = makeClaim('unknown-members', {
     finding: { id: 'rotation-names-unknown-provider', values: { rotation, providers: missing.join(', ') } },

@@ -5,6 +5,7 @@ import {
   failed,
   failedWith,
   flag,
+  hasCode,
   nodesOf,
   passed,
   plural,
@@ -17,7 +18,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { lookUp, probeHealth } from '../describe/follow-up.js';
 import { failingOn, isBlocked, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { unreachableNodes } from '../facts/node-states.js';
-import { everything, makeClaim, nodeSuspect } from '../make-claim.js';
+import { everything, nodeSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 const classesOn = (view: RunView, node: string): string =>
@@ -52,13 +54,31 @@ function wordsOn(view: RunView, node: string): string {
 /** Whether something responds there, and not in TLS. */
 const speaksNoTls = (view: RunView, node: string): boolean => classesOn(view, node) === 'tls' && wordsOn(view, node).includes(PLAIN_TEXT);
 
-/** A TLS alert says why the other side ended the handshake. With TLS 1.3 the connection often closes before that is read. */
-function alertOn(view: RunView, node: string): readonly string[] {
-  const [, alert] = / alert ([a-z]+(?: [a-z]+)*):/.exec(wordsOn(view, node)) ?? [];
+/** A TLS alert says why the other side ended the handshake. */
+const tlsAlertOf = (view: RunView, node: string): string | undefined => / alert ([a-z]+(?: [a-z]+)*):/.exec(wordsOn(view, node))?.[1];
+
+/** With TLS 1.3 the connection often closes before the alert is read. Then only the request for a certificate shows the reason. */
+const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
+  directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !classesOn(view, node).includes('timeout');
+
+function requiresClientCertificate(view: RunView, node: string): boolean {
+  const alert = tlsAlertOf(view, node);
+  return alert === undefined
+    ? closesAfterCertificateRequest(view, node)
+    : /^(?:certificate required|bad certificate|unknown ca)/.test(alert);
+}
+
+function tlsVariantOf(view: RunView, node: string): 'client-certificate' | 'handshake' | undefined {
+  if (requiresClientCertificate(view, node)) return 'client-certificate';
+  return /^(?:handshake failure|protocol version|unrecognized name)/.test(tlsAlertOf(view, node) ?? '') ? 'handshake' : undefined;
+}
+
+function tlsFacts(view: RunView, node: string): readonly string[] {
+  const alert = tlsAlertOf(view, node);
   if (alert !== undefined) return [`TLS alert: ${alert}`];
-  const asks =
-    directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !classesOn(view, node).includes('timeout');
-  return asks ? [`${node} requests a client certificate, and closes the connection after the handshake`] : [];
+  return closesAfterCertificateRequest(view, node)
+    ? [`${node} requests a client certificate, and closes the connection after the handshake`]
+    : [];
 }
 
 function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only-from-here' | 'hangs-up' | undefined {
@@ -77,11 +97,11 @@ function aboutNode(view: RunView, node: string, silent: readonly string[]): Clai
   const isUnknown = isUnknownName(view, node);
   const variant = variantOf(view, node);
   return makeClaim('unreachable', {
-    finding: { id: 'node-unreachable', variant },
+    finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) },
     suspects: [nodeSuspect(node)],
     facts: [
       `no request to ${node} got a response (${classesOn(view, node)})`,
-      ...alertOn(view, node),
+      ...tlsFacts(view, node),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
         ? [`the balancer reaches ${node}: the link from here to it may be the cause`]
         : []),
@@ -98,11 +118,11 @@ function aboutAll(view: RunView, nodes: readonly string[]): Claim {
   const [first = ''] = nodes;
   const variant = nodes.every((node) => speaksNoTls(view, node)) ? 'no-tls' : undefined;
   return makeClaim('unreachable', {
-    finding: { id: 'nothing-responds', variant },
+    finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, first) ? 'client-certificate' : undefined },
     suspects: [everything],
     facts: [
       `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => classesOn(view, node))).join('; ')})`,
-      ...alertOn(view, first),
+      ...tlsFacts(view, first),
       ...(variant === undefined
         ? [throughIt ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
         : []),
@@ -112,7 +132,7 @@ function aboutAll(view: RunView, nodes: readonly string[]): Claim {
       (testCase) =>
         failedWith(testCase, 'no-answer', 'store-unreachable', 'gateway-error', 'balancer-failed', 'node-not-reached') ||
         isBlocked(testCase) ||
-        testCase.verdict.code === 'store-unreachable',
+        hasCode(testCase, 'store-unreachable'),
     ),
   });
 }

@@ -3,7 +3,7 @@ import { count, failedWith, groupedBy, passed, providersOf, servedNode, text, te
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import { balancerSuspect, nodeSuspect } from '../make-claim.js';
+import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import { failingNodes, isOnUnknownNode } from './spec-cases.js';
 
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
@@ -69,7 +69,7 @@ function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly Jud
   return isOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
 }
 
-const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'];
+const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
 
 /** Returns the component that made the error, where every test has one. */
 function scopeOfErrors(failures: readonly JudgedCase[]): FailureScope | undefined {

@@ -16,8 +16,6 @@ export class StoreLocked extends Error {
   }
 }
 
-export const TLS_ONLY = 'the server takes this account over TLS only';
-
 /** One side wants TLS, the other does not. */
 export class TlsMismatch extends Error {
   override readonly name = 'TlsMismatch';

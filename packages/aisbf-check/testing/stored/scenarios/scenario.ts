@@ -1,6 +1,6 @@
 import { omit, once, pick } from 'es-toolkit';
 import type { Cluster } from '../../../src/cluster-file/cluster.js';
-import type { FindingId } from '../../../src/diagnose/describe/named-finding.js';
+import type { FindingId } from '../../../src/diagnose/findings/catalogue.js';
 import type { Finding } from '../../../src/model/finding.js';
 import { checksNamed } from '../checks-named.js';
 import { type Diagnosed, diagnosed, diagnosedRerun } from '../diagnosed.js';

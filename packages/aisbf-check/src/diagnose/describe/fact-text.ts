@@ -1,0 +1,90 @@
+import { type DataField, isList, isMap, plural, unique } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import type { Json } from '../../model/test-result.js';
+import { inFull } from './suspect-names.js';
+
+/**
+ * Helpers that put the data of results into lines of evidence. An old record may lack a value, so each helper returns undefined in that case,
+ * and `fact` then drops the whole line.
+ */
+
+/** A field of the data of a result, or a function that reads a value from a test case. */
+type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
+
+type Cases = JudgedCase | readonly JudgedCase[];
+
+/** A template literal that is undefined if one of its values is. */
+export const fact = (parts: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): string | undefined =>
+  values.includes(undefined) ? undefined : String.raw({ raw: parts }, ...values);
+
+export const factIf = (condition: boolean, line: string | undefined): string | undefined => (condition ? line : undefined);
+
+/** The first distinct lines. */
+export const atMost = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
+  unique(lines.filter((line) => line !== undefined)).slice(0, limit);
+
+const valuesIn = (cases: Cases, source: Source): readonly Json[] =>
+  [cases].flat().flatMap((testCase) => (typeof source === 'string' ? testCase.verdict.data[source] : source(testCase)) ?? []);
+
+/** Flattens lists. Each entry of a map becomes `key (values)`. */
+function itemsOf(value: Json): readonly string[] {
+  if (isList(value)) return value.flatMap(itemsOf);
+  return isMap(value) ? Object.entries(value).map(([key, inner]) => `${key} (${itemsOf(inner).join(', ')})`) : [String(value)];
+}
+
+export const distinctValues = (cases: Cases, source: Source): readonly string[] => unique(itemsOf(valuesIn(cases, source)));
+
+/** The distinct values: `a, b, c`. */
+export function listed(cases: Cases, source: Source, separator = ', '): string | undefined {
+  const values = distinctValues(cases, source);
+  return values.length === 0 ? undefined : values.join(separator);
+}
+
+/** The distinct values: `a, b and c`. */
+export const listedWithAnd = (cases: Cases, source: Source): string | undefined => inFull(distinctValues(cases, source)) || undefined;
+
+export const firstValue = (cases: Cases, source: Source): string | undefined => distinctValues(cases, source)[0];
+
+export function highest(cases: Cases, source: Source): number | undefined {
+  const values = valuesIn(cases, source);
+  return values.length === 0 ? undefined : values.reduce<number>((most, value) => Math.max(most, Number(value)), 0);
+}
+
+export function lowest(cases: Cases, source: Source): string | undefined {
+  const values = valuesIn(cases, source);
+  return values.length === 0 ? undefined : String(Math.min(...values.map(Number)));
+}
+
+/** The highest value with its unit: `3 keys`. */
+export function quantity(cases: Cases, source: Source, noun: string): string | undefined {
+  const value = highest(cases, source);
+  return value === undefined ? undefined : plural(value, noun);
+}
+
+/** The highest value of a field in milliseconds, written in seconds. */
+export function inSeconds(cases: Cases, source: Source, digits?: number): string | undefined {
+  const ms = highest(cases, source);
+  if (ms === undefined) return undefined;
+  return digits === undefined ? String(ms / 1000) : (ms / 1000).toFixed(digits);
+}
+
+/** The length of a list, with a noun if one is given: `3 requests`. Undefined for an empty list. */
+export function counted(items: readonly unknown[], noun?: string): string | undefined {
+  if (items.length === 0) return undefined;
+  return noun === undefined ? String(items.length) : plural(items.length, noun);
+}
+
+export const nodeNames = (cases: Cases): string | undefined => listed(cases, ({ cell }) => cell.node);
+
+export const identityNames = (cases: Cases): string | undefined => listed(cases, ({ cell }) => cell.identity);
+
+export const resultCodes = (cases: Cases): string | undefined => listed(cases, ({ verdict }) => verdict.code);
+
+/** The checks' own sentences. */
+export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
+
+/** Fills a placeholder of a title or first check from the failures of a match. */
+export const fromFailures =
+  (source: Source) =>
+  ({ failures }: { readonly failures: readonly JudgedCase[] }): string | undefined =>
+    listed(failures, source);

@@ -1,0 +1,47 @@
+import type { Responded } from '../../contracts/exchange.js';
+import type { RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import { mostFrequentResponse } from './error-responses.js';
+import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
+import { exchangesWith } from './gateway-responses.js';
+
+/** Envoy, HAProxy and Traefik say this, in this order, when they have ejected every node. */
+const ALL_UPSTREAMS_EJECTED = /no healthy upstream|No server is available|no available server/;
+
+/** Says which errors the balancer returns, as far as that chooses the first check. */
+export type BalancerError = 'unknown-path' | 'no-upstream' | 'own-page' | 'one-path' | 'streams' | 'partly';
+
+/** @param scope which requests fail, if others succeed */
+export function classifyBalancerErrors(errors: readonly Responded[], scope: FailureScope | undefined): BalancerError | undefined {
+  const response = mostFrequentResponse(errors);
+  const quotation = response?.quotation;
+  if (response?.status === 404) return 'unknown-path';
+  if (quotation !== undefined && ALL_UPSTREAMS_EJECTED.test(quotation)) return 'no-upstream';
+  if (response?.status === 200 && quotation !== undefined && !quotation.startsWith('{')) return 'own-page';
+  if (scope?.by === 'path') return 'one-path';
+  if (failsOnlyStreams(scope)) return 'streams';
+  return scope?.by === 'chance' ? 'partly' : undefined;
+}
+
+/** The share of the errors through the balancer that nodes made. */
+export function shareOfNodeErrors(view: RunView): number {
+  const errors = exchangesWith(view, 'balancer').filter(({ http }) => http.status >= 400);
+  return errors.filter(({ reading }) => !reading.isFromGateway).length / Math.max(1, errors.length);
+}
+
+export interface Redirect {
+  /** True if the same path is served at another address, and false if all requests lead to one page. */
+  readonly isMoved: boolean;
+  readonly address: string;
+}
+
+/** Where the balancer redirects to, if it redirects every request. */
+export const balancerRedirect = oncePer((view: RunView): Redirect | undefined => {
+  const exchanges = exchangesWith(view, 'balancer');
+  const { request, http } = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0] ?? {};
+  const [location, base] = [http?.headers['location'], view.ctx.cluster.entry?.url];
+  if (location === undefined || !exchanges.every(({ http: { status } }) => status >= 300 && status < 400)) return undefined;
+  const { origin, pathname } = URL.canParse(location, base) ? new URL(location, base) : { origin: location, pathname: '/' };
+  const isMoved = pathname === '/' || pathname.includes(request?.path.split('?')[0] ?? '');
+  return { isMoved, address: isMoved ? origin : origin + pathname };
+});

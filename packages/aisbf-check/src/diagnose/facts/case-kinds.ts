@@ -1,0 +1,50 @@
+import { balancerChats, failed, failedWith, identityOf, isUser, refusedAs, responsesCase, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import { isBlocked } from './consequences.js';
+import { acceptedIdentities } from './node-states.js';
+
+/** Questions about what a single test case tests, and how it failed. */
+
+export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly string[]): boolean => checks.includes(cell.check);
+
+export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
+
+export const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
+
+/** True if the test case was sent to the address of a node. */
+export const isDirect = (testCase: JudgedCase): boolean => hasNode(testCase) && !isThroughBalancer(testCase);
+
+export const isUserCase = (view: RunView, { cell }: JudgedCase): boolean => isUser(view, cell.identity);
+
+export const isGlobalCase = (view: RunView, { cell }: JudgedCase): boolean => identityOf(view, cell.identity)?.kind === 'global';
+
+/** True if the test case checks that a node accepts a declared token. */
+export const isTokenProbe = ({ cell }: JudgedCase): boolean => cell.part === 'accepted';
+
+export const userTokenProbes = (view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] =>
+  cases.filter((testCase) => isTokenProbe(testCase) && isUserCase(view, testCase));
+
+/** True for the test case that sums up many reads through the balancer. */
+export const isBalancerReads = ({ cell }: JudgedCase): boolean => cell.part === 'answers';
+
+/** True if the test case checks that the balancer sends requests to a node. */
+export const isBalancerReach = ({ cell }: JudgedCase): boolean => cell.part === 'reach';
+
+/** The chats of the route matrix through the balancer, and the reads through it. */
+export const balancerTraffic = oncePer(
+  (view: RunView): ReadonlySet<JudgedCase> => new Set([...balancerChats(view), responsesCase(view) ?? []].flat()),
+);
+
+export const isCacheRead = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-cache') && testCase.cell.part === 'read';
+
+export const isUnknownToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'unknown-token');
+
+export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
+
+export const isFailedOrBlocked = (testCase: JudgedCase): boolean => failed(testCase) || isBlocked(testCase);
+
+/** True if some node that checks tokens accepts the identity of the test case. */
+export const hasAcceptedIdentity = (view: RunView, { cell }: JudgedCase): boolean => acceptedIdentities(view).has(cell.identity ?? '');
+
+export const providerOf = (testCase: JudgedCase): string | undefined => testCase.factors.provider ?? text(testCase, 'provider');

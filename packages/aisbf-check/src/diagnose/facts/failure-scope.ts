@@ -1,0 +1,39 @@
+import type { Responded } from '../../contracts/exchange.js';
+import { failed, passed, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { pathRoot } from '../../model/path-root.js';
+import { decisiveExchange } from './gateway-responses.js';
+
+/** What separates the failing requests from those that succeed. `chance` means that no property of the requests does. */
+export type FailureScope =
+  | { readonly by: 'method'; readonly method: string }
+  | { readonly by: 'path'; readonly path: string }
+  | { readonly by: 'streaming'; readonly isStream: boolean }
+  | { readonly by: 'chance'; readonly failed: number; readonly of: number };
+
+/** Finds a property that all failing requests have and no other request has. */
+export function scopeOfErrors(errors: readonly Responded[], all: readonly Responded[]): FailureScope | undefined {
+  const failing = new Set(errors);
+  const others = all.filter((exchange) => !failing.has(exchange));
+  if (errors.length < 2 || others.length === 0) return undefined;
+  const exclusiveValue = <T>(read: (request: Responded['request']) => T): T | undefined => {
+    const [value, another] = unique(errors.map(({ request }) => read(request)));
+    return another === undefined && !others.some(({ request }) => read(request) === value) ? value : undefined;
+  };
+  const method = exclusiveValue((request) => request.method);
+  if (method !== undefined) return { by: 'method', method };
+  const path = exclusiveValue((request) => pathRoot(request.path));
+  if (path !== undefined) return { by: 'path', path };
+  const isStream = exclusiveValue((request) => Boolean(request.chat?.stream));
+  return isStream === undefined ? undefined : { by: 'streaming', isStream };
+}
+
+/** Says which of these chats fail. Undefined if all or none of them do. */
+export function scopeOfChats(view: RunView, chats: readonly JudgedCase[]): FailureScope | undefined {
+  const exchangesOf = (cases: readonly JudgedCase[]) => cases.flatMap((testCase) => decisiveExchange(view, testCase) ?? []);
+  const [errors, others] = [exchangesOf(chats.filter(failed)), exchangesOf(chats.filter(passed))];
+  if (errors.length === 0 || others.length === 0) return undefined;
+  return scopeOfErrors(errors, others) ?? { by: 'chance', failed: errors.length, of: errors.length + others.length };
+}
+
+export const failsOnlyStreams = (scope: FailureScope | undefined): boolean => scope?.by === 'streaming' && scope.isStream;

@@ -1,0 +1,38 @@
+import { nodesOf } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
+import type { PatternName } from '../../model/pattern-name.js';
+import { failurePatternOf } from '../../patterns/failure-pattern.js';
+import { nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, sickNodes, unreachableNodes } from './node-states.js';
+import { patternAt, seriesAt } from './shown-patterns.js';
+
+/** Questions about the node that a test case was sent to. */
+
+const tokenCheckingNodes = oncePer((view: RunView) => new Set(nodesWithAuthSignal(view)));
+
+const isOnOneOf = (nodes: ReadonlySet<string>, { cell }: JudgedCase): boolean => cell.node !== undefined && nodes.has(cell.node);
+
+export const hasOneNode = (view: RunView): boolean => nodesOf(view).length === 1;
+
+export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
+
+/** An open node accepts callers without a valid token. */
+export const isOnOpenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(openNodes(view), testCase);
+
+export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
+
+/** A broken node is unreachable, or completes no chat. */
+export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(sickNodes(view), testCase);
+
+export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
+
+/** A node may stop responding at its declared address while the balancer still reaches it. */
+const nodesStoppedDirectly = oncePer((view: RunView): ReadonlySet<string> => {
+  const directSamples = (node: string) =>
+    seriesAt(view, 'node', node)?.samples.filter(({ exchange }) => exchange?.request.to.kind === 'node') ?? [];
+  return new Set(nodesOf(view).filter((node) => failurePatternOf(directSamples(node))?.pattern === 'stopped'));
+});
+
+/** The pattern in which requests to the node fail, if they show one. */
+export const nodePatternOf = (view: RunView, testCase: JudgedCase): PatternName | undefined =>
+  isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : patternAt(view, 'node', testCase.cell.node);

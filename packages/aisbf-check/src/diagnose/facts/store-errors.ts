@@ -1,0 +1,44 @@
+import { casesOf, failedWith, failsWith, groupedBy, hasCode, hasErrorClass, text } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { saysMissing } from '../../model/mysql-missing.js';
+import type { ErrorClass } from '../../model/observation.js';
+import { oncePer } from '../../model/once.js';
+import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
+import { hasNode, isOfCheck } from './case-kinds.js';
+import { seriesAt } from './shown-patterns.js';
+
+/** Questions about the errors that MySQL and Redis returned to this run. */
+
+export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
+  text(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
+
+/** True if an account of the cluster file was denied access: for one of the given reasons, or for any if none is given. */
+export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
+  hasCode(testCase, 'store-access') && (classes.length === 0 || hasErrorClass(testCase, ...classes));
+
+/** True if the error message of the store matches. */
+export const storeSaid = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(text(testCase, 'message') ?? '');
+
+export const isRedisClusterError = (testCase: JudgedCase): boolean => storeSaid(testCase, REDIS_CLUSTER_ERROR);
+
+export const isMissingInSchema = (testCase: JudgedCase): boolean => saysMissing(text(testCase, 'message'));
+
+/** True if a statement that this run sent itself failed, as opposed to a request to a node. */
+export const isFailedStatement = (testCase: JudgedCase): boolean =>
+  failedWith(testCase, 'query-failed') && isOfCheck(testCase, 'shared-database', 'migration-level') && !hasNode(testCase);
+
+export const isMysqlServing = oncePer((view: RunView): boolean =>
+  [...view.seen.all()].some(({ question: { kind }, outcome }) => kind === 'sql' && outcome.kind === 'answered'),
+);
+
+/** True if several look-ups failed and later passed. No broken table or row behaves like that. */
+export const isMysqlIntermittent = oncePer((view: RunView): boolean => {
+  const lookUps = groupedBy(seriesAt(view, 'store', 'mysql')?.samples ?? [], ({ exchange }) =>
+    exchange?.request.method === 'GET' ? JSON.stringify([exchange.request.path, exchange.request.factors]) : undefined,
+  );
+  return (
+    [...lookUps.values()].filter((samples) => samples.some((sample, index) => !sample.failed && samples[index - 1]?.failed)).length > 1
+  );
+});
+
+export const isRedisLosingKeys = (view: RunView): boolean => casesOf(view, 'redis-health').some(failsWith('keys-vanish', 'writes-refused'));

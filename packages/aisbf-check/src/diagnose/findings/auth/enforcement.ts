@@ -1,0 +1,151 @@
+import { failedWith, failsWith, hasRefusal, refusedAs } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { counted, fact, listed, nodeNames } from '../../describe/fact-text.js';
+import { hasAcceptedIdentity, isFailedOrBlocked, isOfCheck, isTokenProbe, isUnknownRoute, isUserCase } from '../../facts/case-kinds.js';
+import { isBlocked } from '../../facts/consequences.js';
+import { isOnOpenNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
+import { settingSuspect } from '../../facts/suspects.js';
+import type { Explanation, FindingDefinition } from '../definition.js';
+import { balancedChats, balancedReads, failuresOfNodes } from '../effects.js';
+import { areAllFailures } from '../match-queries.js';
+
+const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
+  listed(cases, ({ cell }) => (cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token'));
+
+const acceptsStranger = (testCase: JudgedCase, view: RunView): boolean =>
+  failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnOpenNode(view, testCase);
+
+const authenticationOff: Explanation = {
+  explains(match) {
+    const followsFromOpenNode = failsWith(
+      'refused',
+      'let-in',
+      'unexpected-status',
+      'garbage',
+      'row-not-seen',
+      'token-unknown',
+      'usage-not-written',
+    );
+    // A node without authentication knows no user, and so none of the users' routes.
+    const isUnknownToUser = (testCase: JudgedCase): boolean => isUnknownRoute(testCase) && isUserCase(match.view, testCase);
+    return [
+      ...failuresOfNodes(match).filter((testCase) => followsFromOpenNode(testCase) || isBlocked(testCase)),
+      ...match.cases.filter(isUnknownToUser),
+      ...balancedChats(match, (chat) => isUnknownToUser(chat) || failedWith(chat, 'refused')),
+      ...balancedReads(match),
+    ];
+  },
+  facts: ({ failures }) => [fact`accepted: ${callerNames(failures)}`],
+};
+
+const isMissingToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'missing-authorization');
+
+export const authenticationDisabled = {
+  id: 'authentication-disabled',
+  title: 'Authentication is disabled on every node',
+  severity: 'critical',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    'Set auth.enabled to true in aisbf.json on every node and restart it; until then keep it off the network. If it is off on purpose, set authentication: false in the cluster file.',
+  detect: {
+    component: 'node',
+    codes: ['let-in'],
+    where: acceptsStranger,
+    onNodes: 'all',
+    suspects: () => [settingSuspect('auth.enabled')],
+    attribution: 'everything',
+    ...authenticationOff,
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeAuthenticationDisabled = {
+  id: 'node-authentication-disabled',
+  title: 'Authentication is disabled on {suspect}',
+  severity: 'critical',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck: 'Set auth.enabled to true in aisbf.json on {suspect} and restart it; until then keep it off the network.',
+  detect: {
+    component: 'node',
+    where: (testCase, view) =>
+      acceptsStranger(testCase, view) ||
+      (isTokenProbe(testCase) && hasRefusal(testCase, 'authentication-off') && isOnOpenNode(view, testCase)),
+    onNodes: 'some',
+    ...authenticationOff,
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeAuthenticationEnabled = {
+  id: 'node-authentication-enabled',
+  title: {
+    one: '{suspect} requires a token despite authentication: false',
+    several: '{suspects} require a token despite authentication: false',
+    all: 'Every node requires a token despite authentication: false',
+  },
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck: "Compare auth.enabled in the node's aisbf.json with authentication: false in the cluster file.",
+  outranks: ['node-lacks-global-token', 'token-unknown-everywhere', 'node-unhealthy'],
+  detect: {
+    component: 'node',
+    codes: ['token-required'],
+    explains: (match) => [
+      ...failuresOfNodes(match).filter((testCase) => failedWith(testCase, 'refused') || isBlocked(testCase)),
+      ...balancedChats(match, failsWith('refused')),
+      ...balancedReads(match),
+    ],
+    facts: ({ failures }) => [fact`rejected: ${callerNames(failures)}`],
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeAcceptsForbiddenCallers = {
+  id: 'node-accepts-forbidden-callers',
+  title: { one: '{suspect} accepts callers that it must reject', all: 'Every node accepts callers that it must reject' },
+  severity: 'critical',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck: {
+    one: 'Look for a proxy in front of {suspect} or a changed middleware; until then keep it off the network.',
+    all: 'Look for a proxy in front of the nodes or a changed middleware; until then keep it off the network.',
+  },
+  detect: {
+    component: 'node',
+    codes: ['let-in'],
+    where: (testCase, view) => isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnOpenNode(view, testCase),
+    comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
+    facts: ({ failures }) => failures.map(({ cell }) => fact`${cell.identity} is accepted at ${cell.part}`),
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeProxyDropsAuthorization = {
+  id: 'node-proxy-drops-authorization',
+  title: 'A proxy in front of {suspect} drops the Authorization header',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    'Look for a rule that removes or replaces the Authorization header in the proxy in front of {suspect} (sidecar, web server on its machine).',
+  detect: {
+    component: 'node',
+    where: isMissingToken,
+    when(match) {
+      const probes = match.cases.filter(isTokenProbe);
+      const tokensArriveElsewhere = match.view.cells.some(
+        (testCase) => isTokenProbe(testCase) && !hasRefusal(testCase, 'missing-authorization'),
+      );
+      return probes.length > 0 && areAllFailures(match, probes) && tokensArriveElsewhere;
+    },
+    explains: (match) => [...match.cases.filter(isFailedOrBlocked), ...balancedChats(match, isMissingToken), ...balancedReads(match)],
+    facts: ({ failures }) => [
+      fact`${nodeNames(failures)} rejected ${counted(failures, 'request')} for a missing token; all were sent with one, and other nodes accept it`,
+    ],
+    comparedWith: 'same-checks',
+  },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,60 @@
+import { failedWith } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { fact, listed, nodeNames } from '../../describe/fact-text.js';
+import { everything } from '../../facts/suspects.js';
+import type { FindingDefinition } from '../definition.js';
+
+const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
+
+const lacksMajority = (view: RunView): boolean =>
+  view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
+
+export const nodeOwnSessionSecret = {
+  id: 'node-own-session-secret',
+  title: '{suspect} signs dashboard sessions with its own secret',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare session_secret.key in {suspect}'s folder .aisbf with another node's (a digest is enough). If the balancer keeps each session on one node, set entry.stickySessions: true.",
+  detect: {
+    component: 'node',
+    codes: ['session-refused'],
+    where: isSessionComparison,
+    when: ({ view }) => !lacksMajority(view),
+    facts: ({ failures }) => [
+      fact`${nodeNames(failures)} accepts only the sessions of ${listed(failures, 'honours')}; the others accept each other's` ??
+        fact`${nodeNames(failures)} accepts no session of another node; the others accept each other's`,
+    ],
+  },
+} as const satisfies FindingDefinition;
+
+export const sessionsNotShared = {
+  id: 'sessions-not-shared',
+  title: "No node accepts another's dashboard sessions",
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    'Give all nodes one session_secret.key: each node creates its own at its first start. If the balancer keeps each session on one node, set entry.stickySessions: true in the cluster file.',
+  detect: {
+    component: 'node',
+    codes: ['session-refused', 'differs-no-majority'],
+    where: isSessionComparison,
+    when: ({ view }) => lacksMajority(view),
+    combine: true,
+    suspects: () => [everything],
+    facts: ({ failures }) => [fact`no group of nodes that accept each other's sessions is a majority: ${nodeNames(failures)}`],
+  },
+  variants: {
+    'two-nodes': {
+      when: ({ nodes }) => nodes.length === 2,
+      suspects: ({ suspects }) => suspects,
+      rivals: ({ suspects }) => suspects.map((suspect) => [suspect]),
+      attribution: 'ambiguous',
+      title: "{suspects} do not accept each other's dashboard sessions",
+    },
+  },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,181 @@
+import { failedWith, failsWith } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { counted, distinctValues, fact, fromFailures, identityNames, listed, nodeNames } from '../../describe/fact-text.js';
+import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
+import { isBlocked, withoutPeers } from '../../facts/consequences.js';
+import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { refusedUser } from '../../facts/other-database.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, blockedCases } from '../effects.js';
+
+const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
+  ...cases.filter((testCase) => refusedUser(view, testCase)),
+  ...view.cells.filter((testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlocked(testCase)),
+];
+
+const failuresFromOtherRow = ({ cases }: Match): readonly JudgedCase[] =>
+  cases.filter(failsWith('refused', 'let-in', 'route-unknown', 'provider-unknown', 'differs', 'not-as-declared'));
+
+export const nodeLacksGlobalToken = {
+  id: 'node-lacks-global-token',
+  title: '{suspect} does not know a global token that other nodes accept',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck: "Compare auth.tokens in {suspect}'s aisbf.json with another node's.",
+  detect: {
+    component: 'node',
+    where: (testCase, view) =>
+      isUnknownToken(testCase) && isTokenProbe(testCase) && isGlobalCase(view, testCase) && hasAcceptedIdentity(view, testCase),
+    explains: (match) => [
+      ...match.cases.filter((testCase) => isUnknownToken(testCase) && !isUserCase(match.view, testCase)),
+      ...blockedCases(match),
+      ...withoutPeers(match.view),
+      ...balancedChats(match, (chat) => isUnknownToken(chat) && isGlobalCase(match.view, chat)),
+      ...balancedReads(match),
+    ],
+    facts({ failures }) {
+      const identities = distinctValues(failures, ({ cell }) => cell.identity);
+      return [
+        fact`${nodeNames(failures)} rejects ${counted(identities, 'global identity')} (${identities.join(', ')}) as unknown, which other nodes accept`,
+      ];
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const tokenUnknownEverywhere = {
+  id: 'token-unknown-everywhere',
+  title: 'No node knows the token of {suspect}',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Check whether the token of {suspect} was revoked or replaced, and whether its user is active.',
+  outranks: ['identity-differs-from-database'],
+  values: { owner: fromFailures('owner') },
+  variants: {
+    'every-user': {
+      title: 'No node knows the token of any user',
+      layer: 'database',
+      fix: 'infrastructure',
+      firstCheck:
+        "Look at user_api_tokens: did a migration, a restore or a clean-up change all rows? If applications still work, these tokens are another environment's.",
+    },
+    deactivated: {
+      title: 'The user of {suspect} is deactivated in the database',
+      firstCheck: 'Find out who deactivated {owner}. Activate the user in the dashboard, or remove {suspect} from the cluster file.',
+      detect: { component: 'identity', codes: ['user-deactivated'], explains: effectsOfDeactivation },
+    },
+    'all-deactivated': {
+      title: 'Every declared user is deactivated in the database',
+      layer: 'database',
+      fix: 'infrastructure',
+      firstCheck:
+        'Run `SELECT is_active, COUNT(*) FROM users GROUP BY 1`: did a directory sync or an UPDATE without WHERE deactivate everybody?',
+      detect: {
+        component: 'mysql',
+        codes: ['user-deactivated'],
+        when: ({ view, cases }) => !cases.some((testCase) => isUserCase(view, testCase) && hasAcceptedIdentity(view, testCase)),
+        explains: effectsOfDeactivation,
+        facts: ({ failures }) => [fact`users.is_active is 0 for ${listed(failures, 'owner')}`],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const identityDiffersFromDatabase = {
+  id: 'identity-differs-from-database',
+  title: 'The {property} of {suspect} is {found} in the database, declared {declared}',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck:
+    'Decide which is right for {suspect}: the {property} {found} in the database, or {declared} in the cluster file and the apps.',
+  detect: {
+    component: 'identity',
+    codes: ['row-differs'],
+    explains: (match) => [...failuresFromOtherRow(match), ...blockedCases(match)],
+    facts(match) {
+      const { failures } = match;
+      const identity = identityNames(failures);
+      return [
+        fact`MySQL holds the ${listed(failures, 'property')} ${listed(failures, 'found')} for ${identity}; the cluster file declares ${listed(failures, 'declared')}`,
+        fact`${counted(failuresFromOtherRow(match), 'test case')} of ${identity} failed as a result`,
+      ];
+    },
+  },
+  values: { property: fromFailures('property'), found: fromFailures('found'), declared: fromFailures('declared') },
+} as const satisfies FindingDefinition;
+
+export const tierBlocksUser = {
+  id: 'tier-blocks-user',
+  title: 'Every chat of {suspect} fails because of its tier',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Check the tier of {suspect} (users.tier_id): without a tier chats work.',
+  detect: {
+    component: 'identity',
+    codes: ['tier-blocked'],
+    explains: (match) => [...match.cases.filter(failsWith('internal-error', 'unexpected-status')), ...blockedCases(match)],
+    facts: ({ failures, nodes }) => [
+      fact`chats of ${identityNames(failures)} fail with the tier error on ${counted(nodes, 'node')}; its token is accepted`,
+    ],
+  },
+} as const satisfies FindingDefinition;
+
+export const tokenLacksScope = {
+  id: 'token-lacks-scope',
+  title: 'The token of {suspect} lacks the API scope',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Create a token of scope api or both for {suspect} and replace the present one.',
+  outranks: ['identity-differs-from-database'],
+} as const satisfies FindingDefinition;
+
+export const tokensExchanged = {
+  id: 'tokens-exchanged',
+  title: 'The tokens of {suspects} are exchanged',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Compare the secrets of {suspects} where the apps and the cluster file get them: each holds the token of another.',
+} as const satisfies FindingDefinition;
+
+export const usernameDiffers = {
+  id: 'username-differs',
+  title: 'The token of {suspect} belongs to another user than its path names',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Compare the username declared for {suspect} with the users table: spelling and case must match.',
+  outranks: ['identity-differs-from-database'],
+} as const satisfies FindingDefinition;
+
+export const wrongRoutePrefix = {
+  id: 'wrong-route-prefix',
+  title: 'The token of {suspect} is used on the wrong kind of path',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: "Correct the kind of {suspect} in the cluster file: a global token goes to /api/v1, a user's to /api/u/USERNAME.",
+  outranks: ['identity-differs-from-database'],
+} as const satisfies FindingDefinition;
+
+export const routeNeedsAdmin = {
+  id: 'route-needs-admin',
+  title: '{suspect} cannot call {models}: global routes need the role admin',
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Give {username} the role admin, or let the application call this route with a global token.',
+} as const satisfies FindingDefinition;

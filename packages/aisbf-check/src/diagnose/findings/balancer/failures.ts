@@ -1,0 +1,252 @@
+import {
+  casesOf,
+  dataIs,
+  failed,
+  failedWith,
+  failsWith,
+  hasCode,
+  hasRefusal,
+  isChat,
+  passed,
+  servedNode,
+  text,
+} from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { oncePer } from '../../../model/once.js';
+import { comparisonOf } from '../../describe/balancer-text.js';
+import { fact, listed, resultCodes } from '../../describe/fact-text.js';
+import { errorsInTheirWords } from '../../describe/in-their-words.js';
+import { scopeFacts } from '../../describe/scope-text.js';
+import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
+import { balancerTraffic, isBalancerReach, isBalancerReads, isDirect, isFailedOrBlocked, isOfCheck } from '../../facts/case-kinds.js';
+import { errorResponsesOf } from '../../facts/error-responses.js';
+import { scopeOfChats } from '../../facts/failure-scope.js';
+import { chatFailsOtherwiseDirectly, chatPassesDirectly, passesOnEveryNode } from '../../facts/node-comparisons.js';
+import { concernsResponses } from '../../facts/node-states.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { blockedCases } from '../effects.js';
+import { resendChat } from '../next-commands.js';
+
+const STREAMS_CHECK =
+  'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.';
+
+const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
+
+const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(passed);
+
+const someNodeResponds = (view: RunView): boolean =>
+  view.cells.some((testCase) => isDirect(testCase) && passed(testCase) && concernsResponses(testCase));
+
+const hasLostToken = (testCase: JudgedCase): boolean => hasRefusal(testCase, 'missing-authorization');
+
+/** True if the response names no upstream, or if the upstream does not matter because every request fails. */
+const isOfAnyUpstream = (view: RunView, testCase: JudgedCase): boolean =>
+  (servedNode(testCase) ?? text(testCase, 'servedRaw')) === undefined || ![...balancerTraffic(view)].some(passed);
+
+function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean {
+  if (!failed(testCase)) return false;
+  if (failedWith(testCase, 'balancer-failed')) return !dataIs(testCase, 'excess', false);
+  if (isOfCheck(testCase, 'streaming')) return !hasCode(testCase, 'buffered', 'upstream-failed') && passesOnEveryNode(view, testCase);
+  return (
+    isChat(testCase) &&
+    balancerTraffic(view).has(testCase) &&
+    !hasLostToken(testCase) &&
+    isOfAnyUpstream(view, testCase) &&
+    chatPassesDirectly(view, testCase)
+  );
+}
+
+const failingChatsOf = oncePer((match: Match) =>
+  scopeOfChats(match.view, [
+    ...match.failures.filter(({ cell }) => cell.route !== undefined),
+    ...trafficOf(match).filter(isChat).filter(passed),
+  ]),
+);
+
+const errorOf = oncePer((match: Match) => classifyBalancerErrors(errorResponsesOf(match.view, match.failures), failingChatsOf(match)));
+
+export const balancerFails = {
+  id: 'balancer-fails',
+  title: 'Requests fail through the balancer and pass on every node directly',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "Read the balancer's error log at one failing request: which upstream did it choose?",
+  detect: {
+    component: 'balancer',
+    where: failsOnlyThroughBalancer,
+    when: ({ view }) => someNodeResponds(view) && !casesOf(view, 'node-health').some(failed),
+    explains(match) {
+      const { view, cases } = match;
+      // Once the balancer is known to fail by itself, a node that fails in another way does not excuse it.
+      const lostChats = cases.filter(
+        (testCase) =>
+          failedWith(testCase, 'gateway-error', 'no-answer') &&
+          isChat(testCase) &&
+          isOfAnyUpstream(view, testCase) &&
+          chatFailsOtherwiseDirectly(view, testCase),
+      );
+      if (someTrafficPasses(match)) return lostChats;
+      return [...lostChats, ...blockedCases(match).filter(isBalancerReach), ...casesOf(view, 'request-size').filter(failed)];
+    },
+    facts: (match) => [
+      fact`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
+      ...errorsInTheirWords(match.view, match.failures),
+      ...scopeFacts(failingChatsOf(match)),
+      ...match.cases.filter(isBalancerReads).flatMap(comparisonOf),
+    ],
+  },
+  values: { address: ({ view }) => balancerRedirect(view)?.address },
+  variants: {
+    'every-request': {
+      when: (match) => !someTrafficPasses(match),
+      firstCheck:
+        'Check which nodes the balancer considers healthy: a health check of /health without a token gets 401, and the balancer ejects every node.',
+    },
+    rejects: {
+      title: 'The balancer rejects every request',
+      firstCheck:
+        "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the balancer demands a login of its own.",
+    },
+    'changes-requests': {
+      when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > 0.9,
+      title: 'Every node rejects requests that come through the balancer',
+      firstCheck:
+        'Compare a request as it arrives at a node with the one that was sent: the balancer may rewrite its path, or drop headers. Check the path in `entry.url` too.',
+    },
+    'knows-no-token': {
+      when: (match) =>
+        match.failures.some(isChat) &&
+        trafficOf(match)
+          .filter(isChat)
+          .every((chat) => hasRefusal(chat, 'unknown-token')),
+      title: 'The balancer forwards to nodes that know none of the tokens',
+      fix: 'harness',
+      firstCheck: "Compare `entry.url` and the balancer's upstreams with the declared nodes: they may belong to another environment.",
+    },
+    redirects: {
+      when: ({ view }) => balancerRedirect(view)?.isMoved === true,
+      title: 'The balancer redirects requests to another address',
+      firstCheck: 'Set `entry.url` to {address}, and let applications use it: after a redirect most clients send a POST as a GET.',
+    },
+    'unknown-path': {
+      refinesWhen: (match) => errorOf(match) === 'unknown-path',
+      firstCheck:
+        "Compare the path in `entry.url` with the one that applications use, then the balancer's rules that match or rewrite paths.",
+    },
+    login: {
+      when: ({ view }) => balancerRedirect(view)?.isMoved === false,
+      title: 'The balancer redirects API requests to a login or another page',
+      firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
+    },
+    'no-upstream': {
+      refinesWhen: (match) => errorOf(match) === 'no-upstream',
+      firstCheck:
+        'Read why the balancer ejected every node. Passive checks count the HTTP 500 of a failing provider against each node; an active check of /health without a token gets 401.',
+    },
+    'own-page': {
+      refinesWhen: (match) => errorOf(match) === 'own-page',
+      firstCheck:
+        'Find the rule that serves the quoted page in place of the API: a maintenance page, a default host, a login or a bot challenge.',
+    },
+    'one-path': {
+      refinesWhen: (match) => errorOf(match) === 'one-path',
+      title: 'Requests below one path fail through the balancer only',
+      firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
+    },
+    streams: {
+      refinesWhen: (match) => errorOf(match) === 'streams',
+      title: 'The balancer fails every stream, and passes other chats',
+      symptom: null,
+      firstCheck: STREAMS_CHECK,
+    },
+    partly: {
+      refinesWhen: (match) => errorOf(match) === 'partly',
+      title: 'Some requests fail through the balancer, and on no node directly',
+      firstCheck:
+        "Read the balancer's log at one failing request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",
+    },
+    'chats-only': { when: ({ cases }) => cases.filter(isBalancerReads).some(passed), next: resendChat },
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerUnreachable = {
+  id: 'balancer-unreachable',
+  title: 'The balancer does not respond',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Check whether the balancer runs and listens at the declared address.',
+  outranks: ['balancer-fails'],
+  detect: {
+    component: 'balancer',
+    codes: ['no-answer'],
+    where: (testCase, view) => balancerTraffic(view).has(testCase),
+    when(match) {
+      const gotResponse = (testCase: JudgedCase): boolean =>
+        passed(testCase) || (failed(testCase) && !hasCode(testCase, 'no-answer', 'balancer-failed') && !hasLostToken(testCase));
+      return someNodeResponds(match.view) && !trafficOf(match).some(gotResponse);
+    },
+    explains: ({ cases }) => [
+      ...cases.filter(failsWith('no-answer', 'balancer-failed')),
+      ...cases.filter(isBalancerReach).filter(isFailedOrBlocked),
+    ],
+    facts: ({ failures }) => [
+      fact`no request to the balancer got a response (${listed(failures, 'class')}); the nodes respond when probed directly`,
+    ],
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerReturnsErrors = {
+  id: 'balancer-returns-errors',
+  title: 'The balancer itself returns errors for some requests',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "Read the balancer's error log at one of these errors: which upstream did it choose, and what went wrong there?",
+  outranks: ['balancer-fails'],
+  variants: {
+    'after-pauses': {
+      title: 'The balancer returns errors after pauses (stale connections)',
+      firstCheck: 'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
+    },
+    rejects: {
+      title: 'The balancer itself rejects some requests',
+      symptom: null,
+      firstCheck:
+        'Look for a rule of the balancer that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
+    },
+    ejects: {
+      title: 'The balancer ejects nodes that are healthy',
+      firstCheck:
+        'Read why the balancer ejects nodes (health checks, outlier detection): the HTTP 500 of one failing provider counts against every node.',
+    },
+    streams: { title: 'The balancer fails every stream, and passes other chats', symptom: null, firstCheck: STREAMS_CHECK },
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerRateLimits = {
+  id: 'balancer-rate-limits',
+  title: 'The balancer rate-limits this client (HTTP {status})',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'harness',
+  firstCheck: "Read the balancer's rate limit for one client address (nginx: limit_req) and compare it with what applications send.",
+  outranks: ['balancer-fails'],
+} as const satisfies FindingDefinition;
+
+export const balancerTimesOut = {
+  id: 'balancer-times-out',
+  title: 'The balancer gives up before the nodes have responded',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare the balancer's time limit for responses (nginx: proxy_read_timeout, HAProxy: timeout server) with the slowest route.",
+  outranks: ['balancer-fails'],
+} as const satisfies FindingDefinition;

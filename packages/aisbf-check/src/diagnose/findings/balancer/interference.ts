@@ -1,0 +1,135 @@
+import { partition } from 'es-toolkit';
+import { failed, hasRefusal, isChat, isList, text } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { fact, listed, listedWithAnd } from '../../describe/fact-text.js';
+import { probeMisdelivery } from '../../describe/follow-up.js';
+import { isBalancerReach, isBalancerReads } from '../../facts/case-kinds.js';
+import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import type { FindingDefinition, Match } from '../definition.js';
+
+const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
+
+function misdelivery(testCase: JudgedCase): string | undefined {
+  const share = fact`${listed(testCase, 'misdelivered')} of ${listed(testCase, 'of')} requests`;
+  return fact`${listedWithAnd(testCase, 'readers')} got what only ${text(testCase, 'owner')} may read (GET ${text(testCase, 'path')}): ${share}`;
+}
+
+function usageRowCounts({ verdict: { data } }: JudgedCase): string | undefined {
+  const rows = data['rows'];
+  return isList(rows) && rows.length > 0 ? rows.join(', ') : undefined;
+}
+
+const allowedOriginFacts = ({ failures }: Match) => [fact`Access-Control-Allow-Origin is "${listed(failures, 'allowedOrigins')}"`];
+
+export const balancerDropsAuthorization = {
+  id: 'balancer-drops-authorization',
+  title: 'The balancer drops the Authorization header',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck: "Look for a rule in the balancer's configuration that removes or replaces the Authorization header.",
+  detect: {
+    component: 'balancer',
+    codes: ['refused'],
+    where: (testCase) => isChat(testCase) && hasRefusal(testCase, 'missing-authorization'),
+    when: ({ view, failures }) => failures.some((chat) => passesOnSomeNode(view, chat)),
+    explains: ({ cases }) => cases.filter(isBalancerReads).filter(failed),
+    facts: ({ failures }) => [
+      `${failures.length} chats sent through the balancer were rejected for a missing token; the same chats sent directly were accepted`,
+    ],
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerLosesSessions = {
+  id: 'balancer-loses-sessions',
+  title: 'Dashboard sessions are lost through the balancer',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    "The cluster file says entry.stickySessions: true. Check the balancer's session affinity, or give all nodes one session_secret.key.",
+  detect: { component: 'balancer', codes: ['session-lost'] },
+} as const satisfies FindingDefinition;
+
+export const balancerMisdeliversResponses = {
+  id: 'balancer-misdelivers-responses',
+  title: 'The balancer returns responses to the wrong client',
+  severity: 'critical',
+  layer: 'balancer',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck:
+    'Read one address twice through the balancer: with a token, then without. If the second response is not 401, switch off its cache.',
+  outranks: ['balancer-fails'],
+  detect: {
+    component: 'balancer',
+    codes: ['misdelivered'],
+    // A cache repeats the header of the node that made the response, so that header does not show where requests go.
+    explains: ({ failures, cases }) => (failures.some(isFromCache) ? cases.filter(isBalancerReach).filter(failed) : []),
+    facts({ failures }) {
+      const [cached, concurrent] = partition(failures, isFromCache);
+      return [
+        ...cached.map((testCase) => fact`${misdelivery(testCase)}, after its owner had read the same address`),
+        ...concurrent.map((testCase) => fact`${misdelivery(testCase)}, sent at the same time, each address for the first time`),
+        fact`these responses say: ${listed(failures, 'cacheHeaders')}`,
+      ];
+    },
+    next: ({ view, failures: [first] }) => first && probeMisdelivery(view, text(first, 'owner'), text(first, 'path') ?? ''),
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerRepeatsChats = {
+  id: 'balancer-repeats-chats',
+  title: 'The balancer repeats slow chat requests: they are executed twice',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Look at the balancer's rule for retries: it must not send a POST again that a node has already received.",
+  detect: {
+    component: 'balancer',
+    codes: ['executed-twice'],
+    facts: ({ failures }) =>
+      failures.map(
+        (testCase) =>
+          fact`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows for one chat each through the balancer, ${listed(testCase, 'rowsDirect')} directly; the chat took ${listed(testCase, 'ms')} ms`,
+      ),
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerReplacesErrors = {
+  id: 'balancer-replaces-errors',
+  title: 'The balancer replaces errors of the nodes with a success page',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Look at the error-page rule of the balancer or the edge in front of it. A fallback to a web application's index page must not cover /api/.",
+  detect: { component: 'balancer', codes: ['error-replaced'] },
+} as const satisfies FindingDefinition;
+
+export const allowedOriginDoubled = {
+  id: 'allowed-origin-doubled',
+  title: 'The balancer adds a CORS header that makes browsers reject responses',
+  severity: 'warning',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Look for a rule in the balancer's configuration that adds Access-Control-Allow-Origin.",
+  detect: {
+    component: 'balancer',
+    codes: ['origin-doubled'],
+    facts: allowedOriginFacts,
+  },
+  variants: {
+    node: {
+      title: 'Browsers reject responses of {suspect} for a doubled CORS header',
+      layer: 'node',
+      firstCheck: 'Look for a rule that adds Access-Control-Allow-Origin in the proxy in front of {suspects}.',
+      detect: { component: 'node', codes: ['origin-doubled'], facts: allowedOriginFacts },
+    },
+  },
+} as const satisfies FindingDefinition;

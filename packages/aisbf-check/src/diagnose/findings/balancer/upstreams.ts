@@ -1,0 +1,129 @@
+import { count, failed, failedWith, flag, hasData, isChat, map, nodesOf, servedNode } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { comparisonOf } from '../../describe/balancer-text.js';
+import { fact, highest, listed, nodeNames } from '../../describe/fact-text.js';
+import { probeBalancer } from '../../describe/follow-up.js';
+import { chatPassesDirectly, failsDirectlyToo, passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { isOnUnreachableNode } from '../../facts/node-of-case.js';
+import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { someFailureHas } from '../match-queries.js';
+
+const upstreamNames = ({ failures }: Match): string | undefined => listed(failures, (testCase) => Object.keys(map(testCase, 'upstreams')));
+
+const upstreamFacts = (match: Match) => [
+  ...match.failures.flatMap(comparisonOf),
+  fact`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
+];
+
+/** The failed chats that an undeclared upstream served, or that the balancer lost although every node completes them. */
+const chatsLostToUpstream = ({ view, cases }: Match): readonly JudgedCase[] =>
+  cases
+    .filter((testCase) => isChat(testCase) && failed(testCase) && servedNode(testCase) === undefined)
+    .filter((chat) => hasData(chat, 'servedRaw') || (failedWith(chat, 'gateway-error', 'no-answer') && chatPassesDirectly(view, chat)));
+
+/** A node with a larger share of the traffic would have served one of the requests in 95% of runs. */
+function unseenPercent(failures: readonly JudgedCase[]): number | undefined {
+  const requests = highest(failures, 'requests');
+  return requests === undefined ? undefined : Math.ceil(100 * (1 - 0.05 ** (1 / Math.max(1, requests))));
+}
+
+export const balancerKeepsDeadNode = {
+  id: 'balancer-keeps-dead-node',
+  title: 'The balancer still sends requests to {upstreams}, which is down',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "Remove the upstream from the balancer's configuration, or start it again and declare it.",
+  outranks: ['balancer-fails'],
+  detect: {
+    component: 'balancer',
+    codes: ['unknown-upstream'],
+    where: (testCase) => count(testCase, 'failed') > 0,
+    explains: chatsLostToUpstream,
+    facts: (match) => [
+      fact`${listed(match.failures, 'failed')} of ${listed(match.failures, 'of')} requests through the balancer failed`,
+      ...upstreamFacts(match),
+    ],
+  },
+  values: { upstreams: upstreamNames },
+} as const satisfies FindingDefinition;
+
+export const balancerUsesUnknownUpstream = {
+  id: 'balancer-uses-unknown-upstream',
+  title: 'The balancer sends requests to {upstreams}, an undeclared upstream',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Add that node to the cluster file (or set `upstream:` if it is listed under another name), or remove it from the balancer.',
+  outranks: ['balancer-fails'],
+  detect: {
+    component: 'balancer',
+    codes: ['unknown-upstream'],
+    where: (testCase) => count(testCase, 'failed') === 0,
+    explains: chatsLostToUpstream,
+    facts: upstreamFacts,
+  },
+  values: { upstreams: upstreamNames },
+  variants: {
+    'new-node': {
+      // An upstream that fails as all declared nodes do is no different from them.
+      when: (match) =>
+        match.failures.some((testCase) => flag(testCase, 'respondAsNodes')) &&
+        chatsLostToUpstream(match).every((chat) => failsDirectlyToo(match.view, chat) && !passesOnSomeNode(match.view, chat)),
+      suspects: () => [settingSuspect('nodes')],
+      title: 'The cluster file does not declare the node {upstreams}',
+      severity: 'warning',
+      symptom: null,
+      fix: 'harness',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerMissesNode = {
+  id: 'balancer-misses-node',
+  title: '{suspect} gets few or no requests from the balancer',
+  severity: 'warning',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Is {suspect} a backup, a canary, or out of rotation on purpose? Then set standby: true for it. Else compare the balancer's list of upstreams with the cluster file.",
+  detect: {
+    component: 'upstream',
+    codes: ['node-not-reached'],
+    where: (testCase, view) => !isOnUnreachableNode(view, testCase),
+    onNodes: 'some',
+    comparable: (testCase, view) => !isOnUnreachableNode(view, testCase),
+    suspects: ({ suspects }) => [balancerSuspect, ...suspects],
+    facts: ({ failures }) => [
+      fact`${nodeNames(failures)} served none of ${listed(failures, 'requests')} requests through the balancer, and responds when probed directly`,
+      fact`if it gets any, it is less than ${unseenPercent(failures)} % of them`,
+    ],
+    next: ({ view }) => probeBalancer(view, 2 * nodesOf(view).length + 2),
+  },
+  variants: {
+    declared: {
+      when: someFailureHas('standby', false),
+      title: 'The balancer sends no requests to {suspect}, which is healthy',
+      severity: 'error',
+      firstCheck: "Compare the balancer's list of upstreams with the cluster file: is {suspect} listed, and not marked down?",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerCannotReachNode = {
+  id: 'balancer-cannot-reach-node',
+  title: {
+    one: 'The balancer cannot reach {suspect}, which is healthy',
+    several: 'The balancer cannot reach {suspects}, which are healthy',
+  },
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "From the balancer's machine, send a request to {suspects} at the address in the balancer's configuration.",
+  outranks: ['balancer-fails'],
+} as const satisfies FindingDefinition;

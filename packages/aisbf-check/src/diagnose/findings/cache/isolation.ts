@@ -1,0 +1,109 @@
+import { failsWith, flag, map, text } from '../../../judge/result-queries.js';
+import { counted, distinctValues, fact, fromFailures, listed } from '../../describe/fact-text.js';
+import { scanKeys } from '../../describe/follow-up.js';
+import type { FindingDefinition, Match } from '../definition.js';
+
+const strayPrefixes = ({ failures }: Match): readonly string[] =>
+  distinctValues(failures, (testCase) => Object.keys(map(testCase, 'prefixes')));
+
+export const prefixSharedWithEnvironment = {
+  id: 'prefix-shared-with-environment',
+  title: 'Environment {suspect} writes cache entries under our key prefix',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck:
+    "Give {suspect} key prefixes of its own (cache.redis_key_prefix and response_cache.redis_key_prefix in its nodes' aisbf.json).",
+  detect: {
+    component: 'environment',
+    codes: ['writes-into-ours'],
+    explains: ({ cases }) => cases.filter(failsWith('prefixes-overlap')),
+    facts({ failures }) {
+      const environment = listed(failures, (testCase) => text(testCase, 'environment') ?? testCase.cell.part);
+      return [fact`an entry written through ${environment} appeared under ${listed(failures, 'prefix')}, which is our prefix`];
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const prefixesOverlap = {
+  id: 'prefixes-overlap',
+  title: 'Declared key prefixes of this environment and {suspect} overlap',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: 'Check which prefixes the nodes of {suspect} use, then make them differ there and in the cluster file.',
+  detect: {
+    component: 'environment',
+    codes: ['prefixes-overlap'],
+    facts: ({ failures }) => [fact`ours: ${listed(failures, 'ours')}; theirs: ${listed(failures, 'theirs')}: one contains the other`],
+  },
+} as const satisfies FindingDefinition;
+
+export const responsePrefixMayBeShared = {
+  id: 'response-prefix-may-be-shared',
+  title: 'Another environment may share the response prefix {prefix}',
+  severity: 'warning',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck:
+    'To prove it, declare {neighbour} under `neighbours` with a `probe` (`url` of one of its nodes, `identity`, `model`; explain has an example), and run with --allow spends. If its prefix differs, declare its responsePrefix.',
+  variants: {
+    'has-probe': {
+      firstCheck:
+        'To prove it, run with --allow spends: the declared probe sends one chat through {neighbour}, which must complete. If its prefix differs, declare its responsePrefix.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const strayKeys = {
+  id: 'stray-keys',
+  title: 'Redis holds keys under {count} prefixes that no environment declares',
+  severity: 'warning',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: 'Find the writer: an environment that the cluster file does not declare, or leftovers of an earlier prefix.',
+  detect: {
+    component: 'redis',
+    codes: ['stray-keys'],
+    facts: ({ failures }) => [
+      fact`keys by prefix: ${listed(failures, 'prefixes')}`,
+      fact`${listed(
+        failures.filter((testCase) => flag(testCase, 'isDefault')),
+        'default',
+      )} is the default prefix`,
+    ],
+    next: (match) => scanKeys(match.view, fact`${strayPrefixes(match)[0]}*` ?? ''),
+  },
+  values: { count: (match) => counted(strayPrefixes(match)) },
+  variants: {
+    'one-prefix': {
+      when: (match) => strayPrefixes(match).length === 1,
+      title: 'Redis holds keys under 1 prefix that no environment declares',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const tenantsShareResponses = {
+  id: 'tenants-share-responses',
+  title: '{users} gets cached responses of {suspect}, a route with the same id',
+  severity: 'critical',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: 'Give one of the two rotations or autoselects another id: the response cache stores responses by bare id, without a tenant.',
+  detect: {
+    component: 'route',
+    codes: ['anothers-answer'],
+    where: ({ cell }) => cell.part === 'tenants',
+    facts: ({ failures }) =>
+      failures.map(
+        (testCase) =>
+          fact`${text(testCase, 'username')} has a ${text(testCase, 'kind')} ${text(testCase, 'id')}, and got the response to another user's chat over ${testCase.cell.route}`,
+      ),
+  },
+  values: { users: fromFailures('username') },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,237 @@
+import { casesOf, failedWith, failsWith, flag, hasData, map, passed, text } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { counted, fact, fromFailures, listed, nodeNames, reasonsOf } from '../../describe/fact-text.js';
+import { scanKeys } from '../../describe/follow-up.js';
+import { isCacheRead, isFailedOrBlocked } from '../../facts/case-kinds.js';
+import { hasOneNode } from '../../facts/node-of-case.js';
+import { isRedisLosingKeys } from '../../facts/store-errors.js';
+import { nodeSuspect, settingSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { cacheReads } from '../effects.js';
+import { faultyNode } from '../match-queries.js';
+
+const RESPONSE_PREFIX_CHECK =
+  "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
+
+const responsePrefixSuspect = settingSuspect('response_cache.redis_key_prefix');
+
+const someNodeWritesCorrectly = (view: RunView): boolean =>
+  casesOf(view, 'shared-cache').some((testCase) => testCase.cell.part === 'write' && passed(testCase));
+
+const missedReads = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isCacheRead).filter(isFailedOrBlocked);
+
+/** True if the stray keys lie under the prefix where a node wrote its entry. */
+function areWrittenBy(write: JudgedCase, strays: JudgedCase): boolean {
+  const found = text(write, 'foundUnder');
+  const isRelated = (prefix: string): boolean => found !== undefined && (prefix.startsWith(found) || found.startsWith(prefix));
+  return (flag(write, 'isDefault') && flag(strays, 'isDefault')) || Object.keys(map(strays, 'prefixes')).some(isRelated);
+}
+
+const effectsOfOtherPrefix = (match: Match): readonly JudgedCase[] => [
+  ...match.view.cells.filter((strays) => strays.cell.part === 'strays' && match.failures.some((write) => areWrittenBy(write, strays))),
+  ...missedReads(match),
+];
+
+function lifetimeFacts({ failures }: Match): readonly (string | undefined)[] {
+  const tooLong = failures.filter(failsWith('ttl-too-long'));
+  const endless = failures.filter(failsWith('ttl-missing'));
+  return [
+    fact`entries live ${listed(tooLong, 'ttl')} s; the declared limit is ${listed(tooLong, 'max')} s`,
+    fact`entries live without expiry; the declared limit is ${listed(endless, 'max')} s`,
+  ];
+}
+
+export const noNodeUsesTheCache = {
+  id: 'no-node-uses-the-cache',
+  title: 'No node writes its response cache into the declared Redis',
+  severity: 'warning',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck:
+    "Is the response cache off, or in memory, on purpose? Then set redis.responseCache: false. Is it in MySQL? Then set mysql.responseCache: true. Else the nodes use another Redis, or redis.url is wrong: compare it with a node's start log.",
+  detect: {
+    component: 'cluster',
+    codes: ['key-nowhere'],
+    when: ({ view, cases, nodes }) =>
+      nodes.length > 1 && !isRedisLosingKeys(view) && !cases.some(failsWith('key-elsewhere')) && !someNodeWritesCorrectly(view),
+    explains: missedReads,
+    facts: ({ nodes }) => [fact`entries written through ${counted(nodes, 'node')} are not in the declared Redis`],
+  },
+  variants: {
+    declared: {
+      when: ({ view }) => view.ctx.cluster.redis?.responseCache === true,
+      severity: 'error',
+      firstCheck:
+        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port and database number with the backend in a node's start log.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeUsesAnotherCache = {
+  id: 'node-uses-another-cache',
+  title: '{suspect} does not use the shared response cache',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare the response_cache and cache sections of {suspect}'s aisbf.json with another node's, and check its start log for a fallback to memory.",
+  detect: {
+    component: 'node',
+    codes: ['key-elsewhere', 'key-nowhere'],
+    where: (testCase, view) => failedWith(testCase, 'key-elsewhere') || !isRedisLosingKeys(view),
+    explains: (match) => [...effectsOfOtherPrefix(match), ...cacheReads(match)],
+    facts: ({ failures }) => [
+      fact`an entry written through ${nodeNames(failures)} is stored under ${listed(failures, 'foundUnder')}; the declared prefix is ${listed(failures, 'expectedPrefix')}` ??
+        fact`an entry written through ${nodeNames(failures)} is not in the declared Redis: the node caches in memory, in another database or on another server`,
+    ],
+  },
+  variants: {
+    'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[responsePrefixSuspect]] },
+    'unreadable-entries': {
+      title: '{suspect} and the other nodes do not share cached responses',
+      firstCheck:
+        "Compare an entry that {suspect} wrote with another node's (`GET`): a release or a proxy may change its format. Then check whether {suspect} reads from a replica.",
+      detect: {
+        component: 'redis',
+        codes: ['not-served-from-cache'],
+        where: (testCase, view) => hasData(testCase, 'faultyNode') && !isRedisLosingKeys(view),
+        suspects: faultyNode,
+        facts: ({ failures }) => [...reasonsOf(failures), listed(failures, 'otherPairs')],
+      },
+    },
+    'provider-state': {
+      title: '{suspect} keeps the state of providers under another key prefix',
+      severity: 'warning',
+      firstCheck:
+        "Compare `cache.redis_key_prefix` in the aisbf.json of {suspect} with the other nodes': it misses their cooldowns, and providers that they switch off.",
+      detect: {
+        component: 'redis',
+        codes: ['stray-keys'],
+        where: (testCase) => hasData(testCase, 'faultyNode'),
+        suspects: faultyNode,
+        facts: ({ failures }) => [
+          fact`two chats through ${listed(failures, 'faultyNode')} each read a key under ${listed(failures, 'prefix')}, which was idle before`,
+          reasonsOf(failures).join(', '),
+        ],
+        next: ({ view, failures }) => scanKeys(view, fact`${listed(failures, 'prefix')}*` ?? ''),
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const responseCacheNotInMysql = {
+  id: 'response-cache-not-in-mysql',
+  title: {
+    one: '{suspect} caches responses in Redis instead of MySQL',
+    several: '{suspects} cache responses in Redis instead of MySQL',
+    all: 'Every node caches responses in Redis instead of MySQL',
+  },
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: "Compare response_cache.backend in the node's aisbf.json with mysql.responseCache: true in the cluster file.",
+  detect: {
+    component: 'node',
+    codes: ['cached-in-redis'],
+    facts: ({ failures }) => [fact`entries written through ${nodeNames(failures)} are in the declared Redis`],
+  },
+} as const satisfies FindingDefinition;
+
+export const responsePrefixDiffersFromFile = {
+  id: 'response-prefix-differs-from-file',
+  title: 'Every node writes the response cache under an undeclared key prefix',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: RESPONSE_PREFIX_CHECK,
+  detect: {
+    component: 'cluster',
+    codes: ['key-elsewhere'],
+    where: (testCase) => !flag(testCase, 'isDefault'),
+    splitBy: (testCase) => text(testCase, 'foundUnder'),
+    when: ({ view, nodes }) => nodes.length > 1 && !someNodeWritesCorrectly(view),
+    suspects: () => [responsePrefixSuspect],
+    explains: effectsOfOtherPrefix,
+    facts: ({ failures }) => [
+      fact`entries written through ${nodeNames(failures)} lie under ${listed(failures, 'foundUnder')}; the declared prefix is ${listed(failures, 'expectedPrefix')}`,
+    ],
+  },
+  values: { expectedPrefix: fromFailures('expectedPrefix') },
+} as const satisfies FindingDefinition;
+
+export const responsePrefixIsDefault = {
+  id: 'response-prefix-is-default',
+  title: 'Every node writes the response cache under the default key prefix',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: RESPONSE_PREFIX_CHECK,
+  outranks: ['node-uses-another-cache'],
+  detect: {
+    component: 'cluster',
+    codes: ['key-elsewhere'],
+    where: (testCase) => flag(testCase, 'isDefault'),
+    when: ({ view }) => !someNodeWritesCorrectly(view),
+    suspects: () => [responsePrefixSuspect],
+    explains: effectsOfOtherPrefix,
+    facts: ({ failures }) => [
+      fact`entries written through ${nodeNames(failures)} lie under ${listed(failures, 'foundUnder')}, the default; the declared prefix is ${listed(failures, 'expectedPrefix')}`,
+      'every other environment that leaves it at the default shares these entries',
+    ],
+  },
+  values: { expectedPrefix: fromFailures('expectedPrefix') },
+  variants: {
+    'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: ({ nodes }) => [nodes.map(nodeSuspect)] },
+  },
+} as const satisfies FindingDefinition;
+
+export const cacheTtlTooLong = {
+  id: 'cache-ttl-too-long',
+  title: 'Response-cache entries outlive the declared limit on every node',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: "Compare response_cache.ttl in the nodes' aisbf.json with redis.maxTtlSeconds of the cluster file.",
+  detect: {
+    component: 'cluster',
+    codes: ['ttl-too-long', 'ttl-missing'],
+    when: ({ view }) => !someNodeWritesCorrectly(view),
+    suspects: () => [settingSuspect('response_cache.ttl')],
+    facts: lifetimeFacts,
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeCacheTtlDiffers = {
+  id: 'node-cache-ttl-differs',
+  title: '{suspect}: response-cache entries outlive those of other nodes',
+  severity: 'error',
+  layer: 'cache',
+  symptom: 'stale-or-cross-environment-cache',
+  fix: 'infrastructure',
+  firstCheck: "Compare response_cache.ttl in {suspect}'s aisbf.json with another node's.",
+  detect: {
+    component: 'node',
+    codes: ['ttl-too-long', 'ttl-missing'],
+    when: ({ view }) => someNodeWritesCorrectly(view),
+    facts: lifetimeFacts,
+  },
+  variants: {
+    shorter: {
+      title: '{suspect}: response-cache entries expire before those of other nodes',
+      severity: 'warning',
+      detect: {
+        component: 'node',
+        codes: ['ttl-too-short'],
+        facts: ({ failures }) => [
+          fact`entries written through ${nodeNames(failures)} live ${listed(failures, 'ttl')} s, those of other nodes ${listed(failures, 'usual')} s`,
+        ],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;

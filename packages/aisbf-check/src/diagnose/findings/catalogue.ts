@@ -1,0 +1,27 @@
+import type { FindingDefinition } from './definition.js';
+import * as definitions from './definitions.js';
+
+/** Every definition with its literal types, from which the compiler derives ids, variant names and placeholders. */
+export type KnownDefinition = (typeof definitions)[keyof typeof definitions];
+
+export type FindingId = KnownDefinition['id'];
+
+/** A definition whose ids the compiler has checked. */
+export interface CatalogueEntry extends FindingDefinition {
+  readonly id: FindingId;
+  readonly outranks?: readonly FindingId[];
+}
+
+/** All findings, sorted by id. Of two equal claims, the diagnosis prefers the earlier one. */
+export const catalogue: readonly CatalogueEntry[] = Object.values(definitions).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+
+const byId = new Map<string, CatalogueEntry>(catalogue.map((definition) => [definition.id, definition]));
+
+export const findDefinition = (id: string): CatalogueEntry | undefined => byId.get(id);
+
+/** @throws {Error} if no finding has this id */
+export function definitionOf(id: string): CatalogueEntry {
+  const definition = findDefinition(id);
+  if (definition !== undefined) return definition;
+  throw new Error(`Failed to describe the finding ${id}: it has no definition. Please add one, or correct the id.`);
+}

@@ -1,0 +1,213 @@
+import type { FindingDefinition } from './definition.js';
+
+const PAIR_CHECK = 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.';
+
+export const failuresCorrelateWithEntry = {
+  id: 'failures-correlate-with-entry',
+  title: 'Failures correlate with {suspect}',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Send one failed request through the balancer, then to a node, and compare the responses.',
+  variants: {
+    tied: {
+      title: 'Failures correlate with {suspect} (or {rivals})',
+      firstCheck:
+        'Send a request with {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithIdentity = {
+  id: 'failures-correlate-with-identity',
+  title: { one: 'Failures correlate with identity {suspect}', several: 'Failures correlate with identities {suspect}' },
+  severity: 'error',
+  layer: 'auth',
+  symptom: 'token-works-here-not-there',
+  fix: 'credentials',
+  firstCheck: 'Send one failed request with identity {suspect} by hand, then with another identity, and compare the responses.',
+  variants: {
+    tied: {
+      title: {
+        one: 'Failures correlate with identity {suspect} (or {rivals})',
+        several: 'Failures correlate with identities {suspect} (or {rivals})',
+      },
+      firstCheck:
+        'Send a request with identity {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithNode = {
+  id: 'failures-correlate-with-node',
+  title: { one: 'Failures correlate with node {suspect}', several: 'Failures correlate with nodes {suspect}' },
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Send one failed request with node {suspect} by hand, then with another node, and compare the responses.',
+  variants: {
+    tied: {
+      title: {
+        one: 'Failures correlate with node {suspect} (or {rivals})',
+        several: 'Failures correlate with nodes {suspect} (or {rivals})',
+      },
+      firstCheck:
+        'Send a request with node {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithPair = {
+  id: 'failures-correlate-with-pair',
+  title: 'Requests fail {pair}',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Send one failed request {pair} by hand. Then change one of the two, and compare the responses.',
+  variants: {
+    tied: { title: 'Requests fail {pair}', firstCheck: PAIR_CHECK },
+    identity: { layer: 'auth', symptom: 'token-works-here-not-there', fix: 'credentials' },
+    'identity-tied': {
+      title: 'Requests fail {pair}',
+      layer: 'auth',
+      symptom: 'token-works-here-not-there',
+      fix: 'credentials',
+      firstCheck: PAIR_CHECK,
+    },
+    route: { layer: 'route', symptom: null, fix: 'route-policy' },
+    'route-tied': { title: 'Requests fail {pair}', layer: 'route', symptom: null, fix: 'route-policy', firstCheck: PAIR_CHECK },
+    provider: { layer: 'provider', symptom: null, fix: 'route-policy' },
+    'provider-tied': { title: 'Requests fail {pair}', layer: 'provider', symptom: null, fix: 'route-policy', firstCheck: PAIR_CHECK },
+    vantage: { layer: 'network', symptom: null },
+    'vantage-tied': { title: 'Requests fail {pair}', layer: 'network', symptom: null, firstCheck: PAIR_CHECK },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithProvider = {
+  id: 'failures-correlate-with-provider',
+  title: { one: 'Failures correlate with provider {suspect}', several: 'Failures correlate with providers {suspect}' },
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: 'Send one failed request with provider {suspect} by hand, then with another provider, and compare the responses.',
+  variants: {
+    tied: {
+      title: {
+        one: 'Failures correlate with provider {suspect} (or {rivals})',
+        several: 'Failures correlate with providers {suspect} (or {rivals})',
+      },
+      firstCheck:
+        'Send a request with provider {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithRoute = {
+  id: 'failures-correlate-with-route',
+  title: { one: 'Failures correlate with route {suspect}', several: 'Failures correlate with routes {suspect}' },
+  severity: 'error',
+  layer: 'route',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: 'Send one failed request with route {suspect} by hand, then with another route, and compare the responses.',
+  variants: {
+    tied: {
+      title: {
+        one: 'Failures correlate with route {suspect} (or {rivals})',
+        several: 'Failures correlate with routes {suspect} (or {rivals})',
+      },
+      firstCheck:
+        'Send a request with route {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithStore = {
+  id: 'failures-correlate-with-store',
+  title: 'Failures correlate with {suspect}',
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Read and write {suspect} by hand with the nodes' account, and compare its settings with those of the nodes.",
+  variants: {
+    tied: { title: 'Failures correlate with {suspect} (or {rivals})' },
+    redis: { layer: 'cache' },
+    'redis-tied': { title: 'Failures correlate with {suspect} (or {rivals})', layer: 'cache' },
+  },
+} as const satisfies FindingDefinition;
+
+export const failuresCorrelateWithVantage = {
+  id: 'failures-correlate-with-vantage',
+  title: { one: 'Failures correlate with vantage point {suspect}', several: 'Failures correlate with vantage points {suspect}' },
+  severity: 'error',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Repeat one failing test case from {suspect} by hand, and the same from another place.',
+  variants: {
+    tied: {
+      title: {
+        one: 'Failures correlate with vantage point {suspect} (or {rivals})',
+        several: 'Failures correlate with vantage points {suspect} (or {rivals})',
+      },
+      firstCheck:
+        'Send a request from {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const everythingFails = {
+  id: 'everything-fails',
+  title: 'Every test case of {checks} fails',
+  severity: 'error',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Send one of the failing probes of {checks} by hand and read the whole response.',
+} as const satisfies FindingDefinition;
+
+export const unattributed = {
+  id: 'unattributed',
+  title: '{count} failures in {checks} do not correlate with any component',
+  severity: 'error',
+  layer: null,
+  symptom: null,
+  fix: null,
+  firstCheck: 'Read the failing test cases of {checks} one by one: they have nothing in common.',
+  variants: {
+    'one-failure': { title: '1 failure in {checks} does not correlate with any component' },
+  },
+} as const satisfies FindingDefinition;
+
+export const requestsFail = {
+  id: 'requests-fail',
+  title: 'Requests to {suspect} fail',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Look for the quoted error in the log of {suspect}, and of any proxy on the link to it.',
+  variants: {
+    // These variants say where the failures arise.
+    balancer: { title: 'Requests fail at the balancer', layer: 'balancer' },
+    'balancer-node': { title: 'Requests fail between the balancer and {suspect}', layer: 'balancer' },
+    'node-mysql': { title: '{suspect}: requests that need MySQL fail' },
+    mysql: { title: 'Statements to the shared MySQL fail', layer: 'database' },
+    redis: { title: 'Commands to the shared Redis fail', layer: 'cache', symptom: null },
+    // These variants are named after the pattern of the failures.
+    outages: { firstCheck: 'Look for restarts and failovers of {suspect}, and of any proxy on the link to it.' },
+    stopped: { firstCheck: 'Read the log of {suspect} at the moment when the failures began.' },
+    'every-nth': { firstCheck: 'List what serves the address of {suspect} in turn: one of these fails.' },
+    'by-worker': { firstCheck: 'List the processes that accept connections at the address of {suspect}: some of them fail.' },
+    'by-kind': { firstCheck: 'Look for a rule or permission at {suspect} that matches the failing kind of request.' },
+    'by-size': { firstCheck: 'Look for a size limit or a full temporary folder at {suspect}, then at the MTU of the link to it.' },
+    'by-load': { firstCheck: 'Look for a limit of connections or concurrent requests at {suspect}.' },
+    'by-rate': { firstCheck: 'Look for a rate limit at {suspect}, or in a firewall on the link to it.' },
+    'after-idling': { firstCheck: 'Compare the idle timeouts at both ends of the link to {suspect}.' },
+  },
+} as const satisfies FindingDefinition;

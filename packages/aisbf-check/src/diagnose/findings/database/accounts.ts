@@ -1,0 +1,239 @@
+import { dataIs, failedWith, hasErrorClass, isNodesOwnError, text } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { ErrorClass } from '../../../model/observation.js';
+import { TLS_ONLY } from '../../../model/tls-only.js';
+import { counted, fact, fromFailures, listed, listedWithAnd, nodeNames } from '../../describe/fact-text.js';
+import { failedLookUpsFact, storeMessages } from '../../describe/store-text.js';
+import { effectsOfFailedLookUps, failedLookUps, isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
+import { isAccessError, isMysqlServing, isRedisClusterError, storeNameOf, storeSaid } from '../../facts/store-errors.js';
+import { everything, mysqlSuspect, nodesAccountSuspect, settingSuspect } from '../../facts/suspects.js';
+import type { Detection, Explanation, FindingDefinition, Match } from '../definition.js';
+import { blockedCases } from '../effects.js';
+import { runDoctor } from '../next-commands.js';
+import { isNodesAccountRejected, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
+
+const EVERY_ACCOUNT_CHECK =
+  'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
+
+const usesNodesAccount = (testCase: JudgedCase): boolean => dataIs(testCase, 'setting', 'mysql.nodesAccount');
+
+const isMysqlAccessError = (testCase: JudgedCase): boolean =>
+  isAccessError(testCase) && text(testCase, 'setting')?.startsWith('mysql.') === true;
+
+const isLoginRejected = (testCase: JudgedCase): boolean => hasErrorClass(testCase, 'store-rejected', 'store-tls');
+
+/** Two accounts do not lose their passwords at once, so the server must have changed. */
+const rejectsEveryAccount = (view: RunView): boolean =>
+  view.cells.some((testCase) => isLoginRejected(testCase) && dataIs(testCase, 'setting', 'mysql.url')) && !isMysqlServing(view);
+
+const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
+  cases.filter((testCase) => isErrorOfEveryNode(view, testCase) || failedWith(testCase, 'usage-not-written'));
+
+/** The test cases whose error messages the facts of `nodes-account-rejected` quote. */
+function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
+  if (suspects.includes(everything)) return nodesAccountProbes(view);
+  return rejectsEveryAccount(view) ? view.cells.filter(isMysqlAccessError) : failures;
+}
+
+const demandsTls = (testCase: JudgedCase): boolean =>
+  storeSaid(testCase, /insecure transport/) || text(testCase, 'message')?.includes(TLS_ONLY) === true;
+
+const rejectedNodesAccount: Explanation = {
+  suspects: () => [nodesAccountSuspect],
+  explains: ({ view }) => effectsOfFailedLookUps(view),
+  facts: ({ view, failures }) => [fact`MySQL said: ${storeMessages(failures)}`, failedLookUpsFact(view)],
+  next: runDoctor,
+  comparedWith: 'same-checks',
+};
+
+/** Detects that an account of the cluster file cannot use its store for the given reason. */
+const accessDenied = (errorClass: ErrorClass): Detection => ({
+  component: 'setting',
+  where: (testCase) => isAccessError(testCase, errorClass),
+  splitBy: storeNameOf,
+  facts: ({ failures }) => [
+    fact`${listed(failures, storeNameOf)} said: ${storeMessages(failures)}`,
+    fact`${counted(failures, 'test case')} with ${listedWithAnd(failures, 'setting')} could not be evaluated; this says nothing about the cluster`,
+  ],
+  next: runDoctor,
+});
+
+const isAboutRedis = ({ failures }: Match): boolean => failures.some((testCase) => storeNameOf(testCase) === 'Redis');
+
+export const nodesAccountRejected = {
+  id: 'nodes-account-rejected',
+  title: 'MySQL rejects the account that the nodes use',
+  severity: 'critical',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare `database.mysql_user` and `mysql_password` in the nodes' aisbf.json with the account in MySQL: password, client host, expiry, lock.",
+  outranks: ['no-node-reaches-database'],
+  detect: {
+    component: 'mysql',
+    where: (testCase) => isAccessError(testCase) && usesNodesAccount(testCase),
+    when: ({ view }) => failedLookUps(view).length > 0,
+    ...rejectedNodesAccount,
+  },
+  values: { tables: fromFailures('tables') },
+  variants: {
+    'cannot-write': {
+      title: 'MySQL denies writes to the account that the nodes use',
+      firstCheck:
+        'On the MySQL server, compare the grants of `database.mysql_user` (`SHOW GRANTS`) with those that AISBF needs: SELECT, INSERT, UPDATE, DELETE on its schema.',
+      detect: {
+        component: 'mysql',
+        codes: ['nodes-cannot-write'],
+        when: (match) => failedWrites(match).length > 0,
+        ...rejectedNodesAccount,
+        explains: (match) => [...failedWrites(match), ...effectsOfFailedLookUps(match.view)],
+      },
+    },
+    'every-account': {
+      when: ({ view }) => rejectsEveryAccount(view),
+      suspects: () => [mysqlSuspect],
+      explains: ({ view, cases }) => [...cases.filter(isMysqlAccessError), ...effectsOfFailedLookUps(view)],
+      facts({ view, cases }) {
+        const rejections = cases.filter(isMysqlAccessError);
+        return [
+          fact`MySQL said: ${storeMessages(rejections)}`,
+          fact`it rejects the accounts in ${listed(rejections, 'setting')} alike, as a server does that has begun to require TLS`,
+          failedLookUpsFact(view),
+        ];
+      },
+      title: 'MySQL rejects every account',
+      firstCheck: EVERY_ACCOUNT_CHECK,
+    },
+    'every-declared-account': {
+      title: 'MySQL rejects every declared account, and the nodes fail too',
+      firstCheck: EVERY_ACCOUNT_CHECK,
+      // This is the same fault, where the cluster file does not declare the account of the nodes.
+      detect: {
+        component: 'mysql',
+        where: (testCase, view) => isMysqlAccessError(testCase) && isLoginRejected(testCase) && !isMysqlServing(view),
+        when: ({ view, cases }) =>
+          usersWithoutMysql(view).length > 0 &&
+          cases.some((testCase) => isErrorOfEveryNode(view, testCase)) &&
+          !cases.some(usesNodesAccount),
+        ...rejectedNodesAccount,
+        suspects: () => [mysqlSuspect],
+      },
+    },
+    'cannot-read': {
+      title: "The nodes' MySQL account may not read {tables}",
+      severity: 'error',
+      firstCheck: 'On the MySQL server, run `SHOW GRANTS` for `database.mysql_user`: it needs SELECT on {tables}.',
+      detect: {
+        component: 'mysql',
+        codes: ['nodes-cannot-read'],
+        explains: (match) => [...match.cases.filter(isNodesOwnError), ...blockedCases(match)],
+      },
+    },
+    'tls-only': {
+      refinesWhen: (match) => quotedRejections(match).some(demandsTls),
+      title: 'MySQL requires TLS, and the nodes connect without it',
+      firstCheck: 'On the MySQL server, run `SELECT @@require_secure_transport` and look for `REQUIRE SSL` in `SHOW CREATE USER`.',
+    },
+    'since-restart': {
+      // Nodes that cannot log in when they start fall back to files of their own.
+      detect: {
+        ...unusedByEveryNode,
+        when: ({ view }) => isNodesAccountRejected(view),
+        suspects: () => [nodesAccountSuspect],
+        facts: ({ view, failures }) => [
+          fact`MySQL said to the account of the nodes: ${listed(nodesAccountProbes(view), 'message')}`,
+          fact`not using the shared database: ${nodeNames(failures)}`,
+        ],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const storeCredentialsRejected = {
+  id: 'store-credentials-rejected',
+  title: { one: '{store} rejects the credentials in {suspect}', several: '{store} rejects the credentials of several declared accounts' },
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'harness',
+  firstCheck:
+    'Compare user name, password and client host of {suspect} with the account in {store}. MySQL gives the same error if the account requires TLS.',
+  detect: accessDenied('store-rejected'),
+  values: { store: fromFailures(storeNameOf) },
+  variants: {
+    redis: { when: isAboutRedis, layer: 'cache', firstCheck: 'Compare user name and password of {suspect} with the account in Redis.' },
+  },
+} as const satisfies FindingDefinition;
+
+export const storeDatabaseUnknown = {
+  id: 'store-database-unknown',
+  title: {
+    one: '{store} has no database with the name in {suspect}',
+    several: '{store} lacks the database that several declared accounts name',
+  },
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Compare the last part of the address in {suspect} with the databases of {store}.',
+  detect: accessDenied('store-unknown-database'),
+  values: { store: fromFailures(storeNameOf) },
+  variants: {
+    redis: { when: isAboutRedis, layer: 'cache' },
+    'redis-cluster': {
+      when: ({ failures }) => failures.some(isRedisClusterError),
+      title: '{suspect} names a {store} Cluster, which AISBF cannot use',
+      layer: 'cache',
+      firstCheck:
+        'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const storePermissionDenied = {
+  id: 'store-permission-denied',
+  title: {
+    one: '{store} denies a permission to the account in {suspect}',
+    several: '{store} denies permissions to several declared accounts',
+  },
+  severity: 'warning',
+  layer: 'database',
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Compare what the account in {suspect} may do with the list that `aisbf-check explain grants` prints.',
+  detect: accessDenied('store-denied'),
+  values: { store: fromFailures(storeNameOf) },
+  variants: {
+    redis: { when: isAboutRedis, layer: 'cache' },
+    'unused-account': {
+      // The writes of the nodes arrive, so they use another account than the cluster file declares.
+      detect: {
+        component: 'mysql',
+        codes: ['nodes-cannot-write'],
+        when: (match) => failedWrites(match).length === 0,
+        ...rejectedNodesAccount,
+        suspects: () => [settingSuspect('mysql.nodesAccount')],
+        facts: ({ view, failures }) => [fact`MySQL said: ${listed(failures, 'message')}`, failedLookUpsFact(view)],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const storeTlsMismatch = {
+  id: 'store-tls-mismatch',
+  title: {
+    one: 'The TLS settings of {suspect} do not match {store}',
+    several: 'The TLS settings of several declared accounts do not match {store}',
+  },
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Find out whether {store} requires TLS and who signed its certificate, then correct {suspect}.',
+  detect: accessDenied('store-tls'),
+  values: { store: fromFailures(storeNameOf) },
+  variants: {
+    redis: { when: isAboutRedis, layer: 'cache' },
+  },
+} as const satisfies FindingDefinition;

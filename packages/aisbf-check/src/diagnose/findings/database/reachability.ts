@@ -1,0 +1,201 @@
+import { casesOf, failedWith, failsWith, hasCode, hasErrorClass, passed } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { counted, distinctValues, fact, factIf, nodeNames } from '../../describe/fact-text.js';
+import { storeErrors } from '../../describe/store-text.js';
+import { hasNode, isOfCheck, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBlocked, withoutPeers } from '../../facts/consequences.js';
+import {
+  failsLike,
+  isErrorOfEveryNode,
+  isServerError,
+  lateForStore,
+  silentStore,
+  usersWithoutMysql,
+  waitingForStore,
+} from '../../facts/look-ups.js';
+import { isOnUnreachableNode } from '../../facts/node-of-case.js';
+import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, storeSaid } from '../../facts/store-errors.js';
+import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, cacheReads } from '../effects.js';
+import { runDoctor } from '../next-commands.js';
+
+function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
+  const rejectsStatements = failures.some(failsWith('query-failed'));
+  // A login to the dashboard looks the account up among the users first.
+  const sessions = casesOf(view, 'dashboard-session');
+  return [
+    ...cases.filter((testCase) => silentStore(testCase) === 'mysql' || isOfCheck(testCase, 'shared-database')),
+    ...(rejectsStatements ? cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)) : []),
+    ...usersWithoutMysql(view),
+    ...waitingForStore(view),
+    ...cases.filter((testCase) => failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true),
+    ...sessions.filter((testCase) => failedWith(testCase, 'login-failed', 'unexpected-status') || isBlocked(testCase)),
+  ];
+}
+
+const serverSaid =
+  (pattern: RegExp) =>
+  ({ failures }: Match): boolean =>
+    failures.some((testCase) => storeSaid(testCase, pattern));
+
+/** A node must query its database for the token of a user, and for a made-up token too. */
+const isFailedTokenLookUp = (testCase: JudgedCase, view: RunView): boolean =>
+  isServerError(testCase) && (isUserCase(view, testCase) || testCase.cell.identity === undefined);
+
+const isMadeUpTokenProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'identities') && testCase.cell.part === 'wrong-token';
+
+/** True if the node was sent both kinds of token, and served none of these requests. */
+const failsEveryTokenLookUp = ({ view, cases }: Match): boolean =>
+  [userTokenProbes(view, cases), cases.filter(isMadeUpTokenProbe)].every((probes) => probes.length > 0 && probes.every(failsLike));
+
+const isUnreachableFromHere = (testCase: JudgedCase): boolean =>
+  isOfCheck(testCase, 'shared-database') && hasCode(testCase, 'store-unreachable');
+
+const isUnserved = (testCase: JudgedCase): boolean => failsLike(testCase) || isBlocked(testCase);
+
+const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase[] =>
+  failures.filter((testCase) => isOfCheck(testCase, 'identities'));
+
+const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
+
+export const databaseUnreachable = {
+  id: 'database-unreachable',
+  title: 'The shared MySQL is unreachable',
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Check whether MySQL runs and accepts connections from the nodes' machines and from here.",
+  detect: {
+    component: 'mysql',
+    // A failed statement is a refusal of the server here: Galera without its cluster, or a proxy without servers.
+    where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
+    explains: effectsOfUnreachableDatabase,
+    facts: ({ view, failures }) => [
+      fact`probes of MySQL failed: ${storeErrors(failures)}`,
+      usersWithoutMysql(view).length > 0
+        ? 'requests of users fail on the nodes as well'
+        : 'nodes still serve users: the link from here to MySQL may be the cause',
+      factIf(lateForStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
+    ],
+    next: runDoctor,
+  },
+  variants: {
+    'times-out': {
+      when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'store-timeout')),
+      title: 'The shared MySQL times out',
+    },
+    'rejects-commands': {
+      when: ({ failures }) => failures.some((testCase) => failedWith(testCase, 'query-failed') || hasErrorClass(testCase, 'store-unready')),
+      title: 'The shared MySQL refuses statements',
+      firstCheck: 'Look for the quoted error in the log of MySQL, or of the proxy in front of it.',
+    },
+    galera: {
+      refinesWhen: serverSaid(/WSREP/),
+      firstCheck: "Run `SHOW STATUS LIKE 'wsrep%'` on this Galera node: is it ready, and part of the primary component?",
+    },
+    'no-backend': {
+      refinesWhen: serverSaid(/reaching hostgroup/),
+      firstCheck: 'In the admin interface of ProxySQL, read `runtime_mysql_servers`: is any server of this hostgroup online?',
+    },
+    'host-blocked': {
+      refinesWhen: serverSaid(/many connection errors/),
+      firstCheck: 'Find what breaks off connections from this host (often a TCP health check), then run `mysqladmin flush-hosts`.',
+    },
+    intermittent: {
+      when: ({ view }) => isMysqlIntermittent(view),
+      title: 'The shared MySQL fails intermittently',
+      firstCheck:
+        'Look for the quoted error in the log of MySQL, or of the proxy in front of it: does it restart, fail over, or end connections?',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeCannotReachDatabase = {
+  id: 'node-cannot-reach-database',
+  title: '{suspect} cannot reach the shared database, which other nodes reach',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'From the machine of {suspect}, open a connection to the database host of its aisbf.json: name, port, firewall, account.',
+  detect: {
+    component: 'node',
+    where: isFailedTokenLookUp,
+    when: (match) =>
+      failsEveryTokenLookUp(match) &&
+      userTokenProbes(match.view, match.view.cells).some(passed) &&
+      !match.view.cells.some(isUnreachableFromHere) &&
+      // The health check and the root need no database.
+      !match.cases.some((testCase) => isOfCheck(testCase, 'node-health') && failedWith(testCase, 'unexpected-status')),
+    explains: (match) => [
+      ...match.cases.filter(isUnserved),
+      ...withoutPeers(match.view),
+      ...balancedChats(match, failsLike),
+      ...balancedReads(match),
+      ...cacheReads(match),
+    ],
+    facts({ failures }) {
+      const probes = failedTokenProbes(failures);
+      return [
+        fact`${counted(probes, 'request')} for which ${nodeNames(probes)} must look up a token ended in a server error, also for a token that must be rejected`,
+        'the database responds from here, and other nodes accept users',
+      ];
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const noNodeReachesDatabase = {
+  id: 'no-node-reaches-database',
+  title: 'No node can reach the shared database, which responds from here',
+  severity: 'critical',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'From the machine of {node}, open a connection to the database host of its aisbf.json: name, port, firewall, account, connections in use.',
+  detect: {
+    component: 'node',
+    where: isFailedTokenLookUp,
+    when(match) {
+      const { view } = match;
+      if (!failsEveryTokenLookUp(match)) return false;
+      const lookUps = [...userTokenProbes(view, view.cells), ...view.cells.filter(isMadeUpTokenProbe)];
+      const respondsFromHere = casesOf(view, 'shared-database').some(passed) && !view.cells.some(isUnreachableFromHere);
+      return respondsFromHere && lookUps.every((lookUp) => failsLike(lookUp) || isOnUnreachableNode(view, lookUp));
+    },
+    combine: true,
+    suspects: () => [mysqlSuspect],
+    explains: (match) => [
+      ...match.cases.filter(isUnserved),
+      ...withoutPeers(match.view),
+      ...match.view.cells.filter((testCase) => (!hasNode(testCase) && isUnserved(testCase)) || failedWith(testCase, 'login-failed')),
+      ...balancedReads(match),
+      ...cacheReads(match),
+    ],
+    facts({ view, failures }) {
+      const probes = failedTokenProbes(failures);
+      const nodes = distinctValues(probes, ({ cell }) => cell.node);
+      return [
+        fact`${counted(probes, 'request')} for which a node must look up a token ended in a server error, on all of ${counted(nodes, 'node')}`,
+        declaresNodesAccount(view)
+          ? "the database responds from here, also to the nodes' account"
+          : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
+      ];
+    },
+    comparedWith: 'same-checks',
+  },
+  values: { node: ({ nodes }) => nodes[0] },
+  variants: {
+    'account-unknown': {
+      when: ({ view }) => !declaresNodesAccount(view),
+      attribution: 'aliased',
+      rivals: () => [[nodesAccountSuspect]],
+      title: 'No node can use the shared database, which responds from here',
+      layer: 'database',
+      firstCheck:
+        'From the machine of {node}, log in to MySQL with the account of its aisbf.json. The error tells network, rejected account and connection limit apart.',
+    },
+  },
+} as const satisfies FindingDefinition;

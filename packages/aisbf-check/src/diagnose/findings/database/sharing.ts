@@ -1,0 +1,134 @@
+import { casesOf, failed, failsWith, flag, judged, passed, type ResultCode } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { counted, fact, factIf, nodeNames } from '../../describe/fact-text.js';
+import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
+import { passesOnMostNodes } from '../../facts/node-comparisons.js';
+import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
+import { everyUserUnknown, followsDatabase, refusedUser } from '../../facts/other-database.js';
+import { everything, nodesAccountSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads } from '../effects.js';
+import { areAllFailures } from '../match-queries.js';
+import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
+
+const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
+
+const knowsOldTokens = (testCase: JudgedCase): boolean => flag(testCase, 'knowsDeclaredToken');
+
+const isRejectedUserToken = (view: RunView, testCase: JudgedCase): boolean => isTokenProbe(testCase) && refusedUser(view, testCase);
+
+const rejectedTokensFact = ({ view, cases }: Match): string | undefined =>
+  fact`${counted(
+    cases.filter((testCase) => isRejectedUserToken(view, testCase)),
+    'user token',
+  )} rejected as unknown there`;
+
+function missingRowFacts(match: Match): readonly (string | undefined)[] {
+  const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
+  return [
+    fact`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
+    fact`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
+    fact`a completion through ${nodesWith('usage-not-written')} wrote no usage row there`,
+    factIf(match.cases.filter(failed).some(knowsOldTokens), 'tokens that were there before are known'),
+    rejectedTokensFact(match),
+  ];
+}
+
+const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
+  ...match.cases.filter((testCase) => followsDatabase(match.view, testCase)),
+  ...balancedChats(match, (chat) => refusedUser(match.view, chat)),
+  ...balancedReads(match),
+];
+
+const isShownOnlyByTokens = ({ view, failures }: Match): boolean => failures.some((testCase) => everyUserUnknown(view).has(testCase));
+
+export const nodeOnAnotherDatabase = {
+  id: 'node-on-another-database',
+  title: '{suspect} does not use the shared database',
+  severity: 'error',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare the database section of {suspect}'s aisbf.json (type, host, name, user) with another node's, and check its start log for a fallback to SQLite.",
+  detect: {
+    component: 'node',
+    where: missesSharedRow,
+    when: ({ view }) => !seesSeveralSchemas(view),
+    onNodes: 'some',
+    comparable: canShowDatabase,
+    explains: effectsOfOtherDatabase,
+    facts: missingRowFacts,
+  },
+  variants: {
+    copy: {
+      when: ({ failures }) => failures.every(knowsOldTokens),
+      title: '{suspect} uses a copy or a lagging replica of the shared database',
+      firstCheck:
+        "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
+    },
+    'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[everything]] },
+    'by-tokens': {
+      // A token is a row of the database, so a node that lacks one which the others have must read another database.
+      detect: {
+        component: 'node',
+        where: (testCase, view) =>
+          isRejectedUserToken(view, testCase) && passesOnMostNodes(view, testCase) && isOnTokenCheckingNode(view, testCase),
+        when(match) {
+          const { view, cases } = match;
+          const acceptedByOthers = userTokenProbes(view, cases).filter((probe) => passesOnMostNodes(view, probe));
+          const isDatabaseProbed = casesOf(view, 'shared-database').filter(hasNode).some(judged);
+          return areAllFailures(match, acceptedByOthers) && !isDatabaseProbed && !seesSeveralSchemas(view);
+        },
+        explains: effectsOfOtherDatabase,
+        facts(match) {
+          const accepting = nodeNames(userTokenProbes(match.view, match.view.cells).filter(passed));
+          return [
+            rejectedTokensFact(match),
+            fact`user tokens are accepted by ${accepting}; the database itself was not probed (no MySQL declared, or no permission)`,
+          ];
+        },
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const noNodeUsesTheDatabase = {
+  id: 'no-node-uses-the-database',
+  title: 'No node uses the shared database',
+  severity: 'critical',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck: 'Read the start log of one node: which database backend did it register, and why not MySQL?',
+  detect: {
+    ...unusedByEveryNode,
+    when: ({ view }) => !seesSeveralSchemas(view) && !isNodesAccountRejected(view),
+    facts: (match) => [
+      ...missingRowFacts(match),
+      factIf(
+        match.view.cells.some((testCase) => testCase.cell.part === 'schema' && failed(testCase)),
+        'tables that a node makes when it starts are missing in the declared database',
+      ),
+      fact`all ${counted(match.nodes, 'node')} agree with each other, so comparing them reveals nothing`,
+    ],
+  },
+  variants: {
+    copy: {
+      when: ({ failures }) => failures.every(knowsOldTokens),
+      title: 'Every node uses a copy or a lagging replica of the shared database',
+      firstCheck:
+        "Compare the address of the database in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` of the cluster file. If they differ, one is a replica or a copy: run `SHOW REPLICA STATUS` on both.",
+    },
+    'account-unknown': {
+      // Only the nodes' own account shows whether a second schema is the cause.
+      when: (match) =>
+        !nodesAccountProbes(match.view).some(passed) &&
+        !match.view.ctx.contract.quirks.has('mysql-unusable') &&
+        !isShownOnlyByTokens(match),
+      attribution: 'aliased',
+      rivals: () => [[nodesAccountSuspect]],
+    },
+    'by-tokens': { when: isShownOnlyByTokens, attribution: 'ambiguous' },
+  },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,128 @@
+import { failedWith, hasCode, hasData, isNodesOwnError, nodesOf } from '../../../judge/result-queries.js';
+import { counted, distinctValues, fact, fromFailures, listed, nodeNames } from '../../describe/fact-text.js';
+import { hasNode } from '../../facts/case-kinds.js';
+import { isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
+import { isOnOtherDatabase } from '../../facts/node-of-case.js';
+import { followsDatabase, refusedUser } from '../../facts/other-database.js';
+import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
+import { nodesAccountSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition } from '../definition.js';
+import { blockedCases } from '../effects.js';
+import { faultyNode } from '../match-queries.js';
+import { repeatWholeRun } from '../next-commands.js';
+
+export const databaseTableUnusable = {
+  id: 'database-table-unusable',
+  title: 'MySQL cannot read the table {tables}',
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Run `CHECK TABLE {tables}`, and look for the quoted error in the log of MySQL.',
+  detect: {
+    component: 'mysql',
+    codes: ['table-unreadable'],
+    when: ({ view }) => !isMysqlIntermittent(view),
+    explains: (match) => [
+      ...match.cases.filter((testCase) => isNodesOwnError(testCase) || failedWith(testCase, 'query-failed')),
+      ...blockedCases(match),
+    ],
+  },
+  values: { tables: fromFailures('tables') },
+  variants: {
+    'malformed-row': {
+      title: 'A row of {tables} holds malformed JSON',
+      firstCheck: 'Run `SELECT id, user_id FROM {tables} WHERE NOT JSON_VALID(config)`.',
+      detect: {
+        component: 'mysql',
+        codes: ['row-malformed'],
+        explains: (match) => [...match.cases.filter(isNodesOwnError), ...blockedCases(match)],
+      },
+    },
+    'no-usage': {
+      title: 'Completed chats leave no usage rows in MySQL',
+      firstCheck:
+        "Search a node's log for failed inserts into {tables}. Then run `SHOW TABLE STATUS`: is the table full, or its AUTO_INCREMENT at the limit?",
+      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode'), next: repeatWholeRun },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeLosesUsageRows = {
+  id: 'node-loses-usage-rows',
+  title: 'Completed chats through {suspect} leave no usage rows in MySQL',
+  severity: 'error',
+  layer: 'database',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Search the log of {suspect} for failed inserts into {tables}, and compare its MySQL host and account with another node's.",
+  detect: {
+    component: 'mysql',
+    codes: ['usage-lost'],
+    where: (testCase) => hasData(testCase, 'faultyNode'),
+    suspects: faultyNode,
+    next: repeatWholeRun,
+  },
+  values: { tables: fromFailures('tables') },
+} as const satisfies FindingDefinition;
+
+export const databaseLosesRows = {
+  id: 'database-loses-rows',
+  title: 'New token rows vanish from the shared database',
+  severity: 'warning',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck:
+    'Find who deletes from user_api_tokens: a job that manages tokens as code, an event (`SHOW EVENTS`), a second primary behind the same address.',
+  detect: { component: 'mysql', codes: ['row-vanished'] },
+} as const satisfies FindingDefinition;
+
+export const schemaBehind = {
+  id: 'schema-behind',
+  title: 'The shared database lacks columns that this release needs',
+  severity: 'error',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck: 'Look for migration errors in the start logs of {nodes}.',
+  detect: {
+    component: 'mysql',
+    codes: ['schema-incomplete', 'query-failed'],
+    where: (testCase) =>
+      (failedWith(testCase, 'schema-incomplete') && !hasNode(testCase)) || (isFailedStatement(testCase) && isMissingInSchema(testCase)),
+    explains: ({ view, cases }) => [
+      ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
+      ...usersWithoutMysql(view),
+    ],
+    facts: ({ failures }) => [fact`missing: ${listed(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed'],
+  },
+  values: { nodes: ({ view }) => nodesOf(view).join(', ') },
+} as const satisfies FindingDefinition;
+
+export const schemaVisibleTwice = {
+  id: 'schema-visible-twice',
+  title: "The nodes' MySQL account sees {count} AISBF schemas; a restart loses MySQL",
+  severity: 'critical',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck: 'Revoke every grant of database.mysql_user except the one on its own schema, then restart the nodes.',
+  detect: {
+    component: 'mysql',
+    codes: ['schema-visible-twice'],
+    suspects: () => [nodesAccountSuspect],
+    explains({ view, cases }) {
+      const onOtherDatabase = cases.filter((testCase) => isOnOtherDatabase(view, testCase));
+      if (onOtherDatabase.length === 0) return [];
+      const rejectsUsers = onOtherDatabase.some((testCase) => refusedUser(view, testCase));
+      return cases.filter((testCase) => followsDatabase(view, testCase) || (rejectsUsers && failedWith(testCase, 'balancer-failed')));
+    },
+    facts: ({ view, failures, cases }) => [
+      fact`it sees ${listed(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,
+      fact`not using the shared database already: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
+        'the running nodes still use the database: they started before',
+    ],
+  },
+  values: { count: ({ failures }) => counted(distinctValues(failures, 'schemas')) },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,120 @@
+import type { ResultCode } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { AttributionKind, Fix, Suspect, Symptom } from '../../model/finding.js';
+import type { Layer, Severity } from '../../model/test-case.js';
+import type { Claim } from '../rule.js';
+
+/**
+ * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value. Where
+ * the grammar depends on the number of suspects, there is one form for each. `all` is the form for a finding whose suspect is everything.
+ */
+export type Text = string | { readonly one: string; readonly several?: string; readonly all?: string };
+
+export const formsOf = (text: Text): readonly string[] => (typeof text === 'string' ? [text] : Object.values(text));
+
+export const PLACEHOLDER = /\{(\w+)\}/g;
+
+/** How a finding is stated and classified. */
+export interface Wording {
+  readonly title: Text;
+  readonly severity: Severity;
+  readonly layer: Layer | null;
+  /** One of the playbook's four symptoms, or null. */
+  readonly symptom: Symptom | null;
+  readonly fix: Fix | null;
+  readonly firstCheck: Text;
+}
+
+/** The kinds of component by which failures can be grouped. */
+export type ComponentKind =
+  | 'node'
+  | 'identity'
+  | 'route'
+  | 'environment'
+  | 'balancer'
+  /* A node as the balancer reaches it. */
+  | 'upstream'
+  | 'mysql'
+  | 'redis'
+  | 'node-or-store'
+  | 'setting'
+  | 'cluster';
+
+/** The failures that a definition has selected, and the components that have them. */
+export interface Match {
+  readonly view: RunView;
+  readonly failures: readonly JudgedCase[];
+  /** All test cases of these components, whatever their results. For a store or the cluster, these are all test cases of the run. */
+  readonly cases: readonly JudgedCase[];
+  readonly suspects: readonly Suspect[];
+  /** The nodes that have the failures. */
+  readonly nodes: readonly string[];
+  /** True if several nodes have the failures, and no comparable node lacks them. */
+  readonly isOnEveryNode: boolean;
+}
+
+type CasePredicate = (testCase: JudgedCase, view: RunView) => boolean;
+
+/** Says when a finding applies. */
+export interface Condition {
+  /** The failures are grouped by this kind of component, and `when` is evaluated for each group. */
+  readonly component: ComponentKind;
+  /** Selects the test cases that failed with one of these codes. Default: all that did not pass, including inconclusive ones. */
+  readonly codes?: readonly ResultCode[];
+  /** Narrows the selected test cases further. */
+  readonly where?: CasePredicate;
+  readonly when?: (match: Match) => boolean;
+  /** The finding applies only if every node has the failures (`all`), or only if that is not so (`some`). */
+  readonly onNodes?: 'all' | 'some';
+  /** A node counts for "every node" only if one of its test cases satisfies this. Default: all nodes count. */
+  readonly comparable?: CasePredicate;
+  /** Failures for which this returns different values become different findings. */
+  readonly splitBy?: (testCase: JudgedCase) => unknown;
+  /** Whether several components make one finding. Default: true if the title has a form for several. */
+  readonly combine?: boolean;
+}
+
+/** Says what a finding shows and accounts for, once its condition is met. */
+export interface Explanation {
+  /** The effects of the failures, which get no finding of their own. Test cases that passed are ignored. */
+  readonly explains?: (match: Match) => readonly JudgedCase[];
+  /** The lines of evidence. Undefined lines and duplicates are dropped. Default: the reasons of the failing results. */
+  readonly facts?: (match: Match) => readonly (string | undefined)[];
+  /** The command to run next. Default, and where this returns undefined: the request that failed. */
+  readonly next?: (match: Match) => string | undefined;
+  /** Default: the components that have the failures. */
+  readonly suspects?: (match: Match) => readonly Suspect[];
+  /** Other suspects that would cause the same failures. */
+  readonly rivals?: (match: Match) => readonly (readonly Suspect[])[];
+  readonly attribution?: AttributionKind;
+  /** `same-checks` counts the failures among all test cases of their checks. Default: among the same requests elsewhere. */
+  readonly comparedWith?: Claim['comparedWith'];
+}
+
+export interface Detection extends Condition, Explanation {}
+
+/** Replaces parts of a finding in certain circumstances. A variant without `when`, `detect` and `refinesWhen` is chosen by a rule. */
+export interface Variant extends Partial<Wording>, Explanation {
+  /** Applies the variant to a match of the finding's own `detect`. All variants that hold are applied, in their order. */
+  readonly when?: (match: Match) => boolean;
+  /** Detects the variant independently. It then shares only the wording of the finding. */
+  readonly detect?: Detection;
+  /** Applies the wording of the variant last, to a match of any `detect`. Only the first variant that holds is applied. */
+  readonly refinesWhen?: (match: Match) => boolean;
+}
+
+/** All that the program knows about one finding. Its page in the documentation holds prose only. */
+export interface FindingDefinition extends Wording {
+  readonly id: string;
+  /** Absent if only a rule, the statistical attribution or a variant makes this finding. */
+  readonly detect?: Detection;
+  /** The values of the placeholders, for findings that `detect` makes. Rules pass their own values. */
+  readonly values?: Readonly<Record<string, (match: Match) => string | undefined>>;
+  readonly variants?: Readonly<Record<string, Variant>>;
+  /** The ids of findings over which this one is preferred where both explain the same failures. */
+  readonly outranks?: readonly string[];
+}
+
+/** The detections of a finding and of its variants. */
+export const detectionsOf = (definition: FindingDefinition): readonly Detection[] =>
+  [definition, ...Object.values(definition.variants ?? {})].flatMap(({ detect }) => detect ?? []);

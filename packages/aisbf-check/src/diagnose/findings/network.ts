@@ -1,0 +1,170 @@
+import { failsWith, hasCode, isChat, passed, text } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import { atMost, counted, fact, fromFailures, reasonsOf } from '../describe/fact-text.js';
+import { singleIdentityFact } from '../describe/identity-text.js';
+import { hasNode, isDirect, isThroughBalancer } from '../facts/case-kinds.js';
+import { isBlocked } from '../facts/consequences.js';
+import { areOnEveryWorkingNode } from '../facts/node-comparisons.js';
+import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
+import { timedOut } from '../facts/node-states.js';
+import { settingSuspect } from '../facts/suspects.js';
+import type { FindingDefinition } from './definition.js';
+import { balancedReads, blockedCases, failuresOfNodes } from './effects.js';
+import { someFailureHas } from './match-queries.js';
+import { runDoctor } from './next-commands.js';
+
+function placeOf({ cell }: JudgedCase): string {
+  if (cell.node !== undefined) return cell.node;
+  return cell.entry === 'balancer' || cell.check === 'balancer-parity' ? 'the balancer' : 'a neighbour';
+}
+
+export const everyNodeDropsConnections = {
+  id: 'every-node-drops-connections',
+  title: 'Every node intermittently drops connections from here',
+  severity: 'error',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Run the same from another machine: if nothing is lost there, the link from here is the cause (a VPN, a NAT table, a proxy).',
+  detect: {
+    component: 'cluster',
+    codes: ['no-answer'],
+    where: (testCase, view) => !timedOut(testCase) && !hasOneNode(view) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
+    when: ({ view, failures, cases }) =>
+      areOnEveryWorkingNode(
+        view,
+        failures.filter((testCase) => !isChat(testCase)),
+      ) && cases.filter(hasNode).some(passed),
+    explains: (match) => [
+      ...match.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer),
+      ...blockedCases(match),
+      ...balancedReads(match),
+    ],
+    facts: ({ view, failures }) => [
+      fact`${counted(failures, 'request')} got no response on all nodes, while each node responded to others`,
+      singleIdentityFact(view, failures),
+    ],
+    attribution: 'attributed',
+    comparedWith: 'same-checks',
+  },
+} as const satisfies FindingDefinition;
+
+export const proxyFails = {
+  id: 'proxy-fails',
+  title: 'Probes cannot connect to the proxy {proxy}',
+  severity: 'error',
+  layer: 'network',
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'From this machine, connect to {proxy}: name lookup, route, firewall, port; then compare it with the declaration.',
+  detect: {
+    component: 'cluster',
+    where: (testCase) => hasCode(testCase, 'proxy-failed'),
+    splitBy: (testCase) => [text(testCase, 'proxy'), text(testCase, 'trouble')],
+    suspects: () => [settingSuspect('proxy')],
+    explains: (match) => [...blockedCases(match).filter((testCase) => !hasNode(testCase)), ...failuresOfNodes(match).filter(isBlocked)],
+    facts: ({ failures }) => [
+      ...atMost(3, reasonsOf(failures)),
+      fact`${counted(failures, 'test case')} could not be evaluated; this says nothing about the cluster`,
+    ],
+    next: runDoctor,
+  },
+  values: { proxy: fromFailures('proxy'), places: fromFailures(placeOf) },
+  variants: {
+    credentials: {
+      when: someFailureHas('trouble', 'credentials'),
+      title: 'The proxy {proxy} does not accept our credentials',
+      firstCheck: 'Compare user and password in the declared address of {proxy} with its account; what is not declared is not sent.',
+    },
+    denied: {
+      when: someFailureHas('trouble', 'denied'),
+      title: 'The proxy {proxy} denies access to {places}',
+      firstCheck: 'Have the proxy allow host and port of {places}, or name the hosts in noProxy where there is a direct way.',
+    },
+    'target-unreachable': {
+      when: someFailureHas('trouble', 'target-unreachable'),
+      title: 'The proxy {proxy} cannot reach {places}',
+      firstCheck:
+        "From the proxy's machine, send a request to {places}: if it responds there, read the log of the proxy; if not, the proxy cannot reach it, or it is down.",
+    },
+    'no-proxy': {
+      when: someFailureHas('trouble', 'failed'),
+      title: 'The proxy {proxy} does not respond as an HTTP proxy does',
+      firstCheck: 'Check that an HTTP proxy listens at {proxy}, and read its log.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nothingResponds = {
+  id: 'nothing-responds',
+  title: 'No node responds from here',
+  severity: 'critical',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'Send a request to one node from another machine of the same network: if it responds there, this machine is the cause, not the cluster.',
+  variants: {
+    'no-tls': {
+      title: 'No node uses TLS at its declared address',
+      firstCheck: 'Compare the addresses in the cluster file with those that clients use: they say https, and plain HTTP responds there.',
+    },
+    'client-certificate': {
+      title: 'The nodes require a client certificate that this run lacks',
+      fix: 'harness',
+      firstCheck: 'Compare the client certificate under `tls` in the cluster file with the one that the balancer presents to the nodes.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodesStoppedResponding = {
+  id: 'nodes-stopped-responding',
+  title: 'All nodes stopped responding to this machine at the same moment',
+  severity: 'critical',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Send a request to a node from another machine. If it responds there, something blocks this one after so many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
+  outranks: ['every-node-drops-connections', 'every-chat-fails'],
+} as const satisfies FindingDefinition;
+
+export const everyChatFails = {
+  id: 'every-chat-fails',
+  title: 'Every chat fails on every node and provider',
+  severity: 'critical',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "From a node's machine, connect to the endpoint of a provider: name lookup, proxy, firewall, certificates. A broken outbound network is more likely than all providers down at once.",
+  variants: {
+    hangs: {
+      title: 'Every chat hangs or takes too long on every node and provider',
+      firstCheck:
+        "From a node's machine, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
+    },
+    'server-error': {
+      title: 'Every chat fails with a server error on every node and provider',
+      layer: 'node',
+      firstCheck: "Read a node's log for the error of one such chat; compare what was deployed or migrated last.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const vantageCannotReach = {
+  id: 'vantage-cannot-reach',
+  title: '{from} cannot reach {target}, which responds elsewhere',
+  severity: 'error',
+  layer: 'network',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'At {from}, follow the link to {target}: address, route, firewall, VPN, proxy. Leave {target} itself alone.',
+  variants: {
+    nodes: {
+      title: '{from} cannot reach any node; they respond elsewhere',
+      firstCheck: 'At {from}, check what all nodes have in common: name service, route, firewall, VPN, proxy. Leave the nodes alone.',
+    },
+    drops: { title: '{target} drops connections from {from} only' },
+  },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,23 @@
+import { nodesOf } from '../../judge/result-queries.js';
+import { diagnoseAgain, doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follow-up.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
+import type { Match } from './definition.js';
+
+/** Commands that several definitions name under `next`. */
+
+export const runDoctor = ({ view }: Match): string => doctorAgain(view);
+
+/** Use this for a result that is based on the requests of other checks. */
+export const repeatWholeRun = ({ view }: Match): string => diagnoseAgain(view, {});
+
+export const requestHealth = ({ view, nodes }: Match): string => probeHealth(view, nodes[0] ?? nodesOf(view)[0] ?? '');
+
+export const runRedisCli =
+  (command: string) =>
+  ({ view }: Match): string =>
+    redisCli(view, command);
+
+export function resendChat({ view, failures: [first] }: Match): string | undefined {
+  const exchange = first && decisiveExchange(view, first);
+  return exchange && probeChat(view, exchange.request);
+}

@@ -1,0 +1,186 @@
+import { casesOf, count, dataIs, failed, failedWith, failsWith, flag, nodesOf, passed, servedNode } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { oncePer } from '../../../model/once.js';
+import { areStaggered } from '../../../patterns/spells.js';
+import { counted, fact, highest, listed, lowest, nodeNames, quantity } from '../../describe/fact-text.js';
+import { probeAtOnce, probeOften } from '../../describe/follow-up.js';
+import { isThroughBalancer } from '../../facts/case-kinds.js';
+import { areSpecificToNode } from '../../facts/node-comparisons.js';
+import { isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
+import { timedOut } from '../../facts/node-states.js';
+import { endsOf, isCutByOutage } from '../../facts/partial-failures.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
+import { someFailureHas } from '../match-queries.js';
+
+const outagesIn = oncePer((view: RunView) => view.cells.filter((testCase) => dataIs(testCase, 'pattern', 'outages')));
+
+const goDownInTurn = (view: RunView): boolean => areStaggered(outagesIn(view).flatMap((testCase) => endsOf(view, testCase)[0] ?? []));
+
+const isCommonOutage = (view: RunView): boolean => outagesIn(view).length >= Math.max(2, nodesOf(view).length) && !goDownInTurn(view);
+
+/** True if each node went down once, one after the other, and all but the last one are back. */
+const isRollingUpdate = ({ view, failures }: Match): boolean =>
+  failures.every((testCase) => count(testCase, 'outages') === 1) &&
+  failures.filter((testCase) => !flag(testCase, 'isBack')).length <= 1 &&
+  goDownInTurn(view);
+
+const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => count(testCase, 'outages') <= 1);
+
+function effectsOfOutages(match: Match): readonly JudgedCase[] {
+  const { view, cases, isOnEveryNode } = match;
+  return [
+    ...[...cases, ...servedByNodes(match)].filter(failsWith('no-answer')),
+    ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servedNode(testCase))),
+    ...effectsOfLostRequests(match),
+    ...(isOnEveryNode ? view.cells.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
+    ...(isRollingUpdate(match) ? casesOf(view, 'same-version').filter(failed) : []),
+  ];
+}
+
+export const nodeUnreachable = {
+  id: 'node-unreachable',
+  title: '{suspect} does not respond',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "From the balancer's machine, check whether the process of {suspect} runs and listens at the declared address.",
+  outranks: ['node-drops-connections'],
+  variants: {
+    'no-address': { firstCheck: "Look up the host name of {suspect} on this machine and on the balancer's: it has no address here." },
+    'no-tls': {
+      title: '{suspect} does not use TLS at its declared address',
+      firstCheck:
+        'Compare the address of {suspect} in the cluster file with the one that clients use: it says https, and plain HTTP responds there.',
+    },
+    'only-from-here': {
+      title: '{suspect} serves through the balancer, but not directly from here',
+      firstCheck:
+        'Compare how the balancer connects to {suspect} with its declared address: port, firewall, and what its listener expects (PROXY protocol, TLS).',
+    },
+    'hangs-up': {
+      firstCheck:
+        'Something accepts connections at the address of {suspect} and closes them. Check whether the node runs behind that port forward, and what the listener expects (PROXY protocol, TLS).',
+    },
+    'client-certificate': {
+      title: '{suspect} requires a client certificate that this run lacks',
+      firstCheck: 'Compare the client certificate under `tls` in the cluster file with the one that the balancer presents to {suspect}.',
+    },
+    handshake: {
+      title: '{suspect} refuses the TLS handshake',
+      firstCheck:
+        'Connect to {suspect} with `openssl s_client`: does it require a client certificate, another server name, or other TLS versions?',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeComesAndGoes = {
+  id: 'node-comes-and-goes',
+  title: { one: '{suspect} went down {times} times during the run', several: '{suspects} went down {times} times during the run' },
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'Look at the restarts of {suspects} and the reason of the last one: `journalctl -u UNIT`, `docker inspect`, `kubectl describe pod` (out of memory, failing liveness probe, crash).',
+  outranks: ['node-drops-connections', 'every-node-drops-connections'],
+  detect: {
+    component: 'node',
+    codes: ['no-answer'],
+    where: (testCase) => dataIs(testCase, 'pattern', 'outages'),
+    // If every node goes down at once, the cause is something that they share.
+    when: ({ view }) => !isCommonOutage(view),
+    explains: effectsOfOutages,
+    facts: ({ failures }) =>
+      failures.map(
+        (testCase) =>
+          fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} requests to ${testCase.cell.node} got no connection, in ${quantity(testCase, 'outages', 'period')}`,
+      ),
+    next: ({ view, nodes: [node = ''] }) => probeOften(view, node),
+    comparedWith: 'same-checks',
+  },
+  values: { times: ({ failures }) => highest(failures, 'outages')?.toString() },
+  variants: {
+    once: {
+      when: wentDownOnce,
+      title: { one: '{suspect} went down during the run and came back', several: '{suspects} went down during the run and came back' },
+    },
+    'for-good': {
+      when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataIs(testCase, 'isBack', false)),
+      title: { one: '{suspect} went down during the run', several: '{suspects} went down during the run' },
+    },
+    rolling: {
+      when: isRollingUpdate,
+      title: 'An update is under way: {suspects} restarted in turn',
+      firstCheck:
+        'Check whether a deployment is running. If it is, run again when it has finished; if not, look at the restarts of {suspects}.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeDropsConnections = {
+  id: 'node-drops-connections',
+  title: '{suspect} intermittently drops connections',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Send twenty health requests to {suspect}, each on a new connection, and count the failures.',
+  detect: {
+    component: 'node',
+    codes: ['no-answer'],
+    where: (testCase, view) => !isOnBrokenNode(view, testCase),
+    when: ({ view, failures, cases }) => cases.some(passed) && areSpecificToNode(view, failures),
+    explains: (match) => [
+      ...blockedCases(match),
+      ...balancedChats(match, failsWith('no-answer', 'gateway-error')),
+      ...balancedReads(match),
+    ],
+    facts: ({ failures }) => [fact`${counted(failures, 'request')} to ${nodeNames(failures)} got no response while others did`],
+    comparedWith: 'same-checks',
+  },
+  variants: {
+    stopped: {
+      when: ({ view, failures }) => failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped'),
+      title: '{suspect} stopped responding during the run',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to nobody.',
+    },
+    hangs: {
+      when: ({ view, failures }) =>
+        failures.every((testCase) => timedOut(testCase) && ![undefined, 'stopped'].includes(nodePatternOf(view, testCase))),
+      title: 'Some requests to {suspect} hang',
+      firstCheck: 'Read the log of {suspect} at one of these requests: what does it wait for?',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeRefusesWhenBusy = {
+  id: 'node-refuses-when-busy',
+  title: { one: '{suspect} returns 503 beyond {limit} requests at once', several: '{suspects} return 503 beyond {limit} requests at once' },
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'Look for a concurrency limit of {suspects}: `--limit-concurrency` of uvicorn, connection or queue limits of a proxy or sidecar in front of it.',
+  detect: {
+    component: 'node',
+    codes: ['unexpected-status'],
+    where: (testCase) => dataIs(testCase, 'pattern', 'at-once'),
+    explains: (match) => [
+      ...[...match.cases, ...servedByNodes(match)].filter((testCase) => failed(testCase) && dataIs(testCase, 'status', 503)),
+      ...match.cases.filter(failsWith('gateway-error')),
+      ...effectsOfLostRequests(match),
+    ],
+    next: ({ view, failures, nodes: [node = ''] }) => probeAtOnce(view, node, 4 * ((highest(failures, 'limit') ?? 0) + 1)),
+    comparedWith: 'same-checks',
+  },
+  values: { limit: ({ failures }) => lowest(failures, 'limit') },
+  variants: {
+    'any-load': {
+      when: someFailureHas('limit', 0),
+      title: { one: '{suspect} intermittently returns 503', several: '{suspects} intermittently return 503' },
+    },
+  },
+} as const satisfies FindingDefinition;

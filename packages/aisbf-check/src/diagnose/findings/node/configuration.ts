@@ -1,0 +1,194 @@
+import { partition } from 'es-toolkit';
+import { failed, failsWith, flag, map, numberIn } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { fact, factIf, fromFailures, listed, nodeNames } from '../../describe/fact-text.js';
+import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
+import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, cacheReads, failuresOfNodes } from '../effects.js';
+import { areAllFailures } from '../match-queries.js';
+import { requestHealth } from '../next-commands.js';
+
+const NO_MAJORITY_CHECK =
+  'Compare the configuration files of these nodes, or declare the right value (`consistency:` with `expect: equal`).';
+
+const COPY_CONFIGURATION_CHECK =
+  'The dashboard saves global providers, rotations and autoselects only on the node that serves it. Compare providers.json, rotations.json and autoselect.json of {suspects} with those of {owners}, add what is missing, and restart.';
+
+function skewOf(testCase: JudgedCase): string {
+  const skewMs = map(testCase, 'skewMs');
+  const seconds = Math.round((numberIn(skewMs, 'low') + numberIn(skewMs, 'high')) / 2000);
+  return `${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'}`;
+}
+
+const skewFacts = ({ failures }: Match) =>
+  failures.map(
+    (testCase) =>
+      fact`by the Date of its responses ${testCase.cell.node ?? testCase.cell.part} is ${skewOf(testCase)} ${listed(testCase, 'against')}`,
+  );
+
+const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
+  ...failuresOfNodes(match),
+  ...balancedChats(match, failed),
+  ...balancedReads(match),
+  ...cacheReads(match),
+];
+
+function rejectedIdentitiesFact({ cases }: Match): string | undefined {
+  const probes = cases.filter(isTokenProbe);
+  return fact`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
+}
+
+function unprobedNeighboursFact({ view }: Match): string | undefined {
+  const names = view.ctx.cluster.neighbours.filter(({ probe }) => probe === undefined).map(({ name }) => name);
+  return factIf(names.length > 0, `${names.join(', ')} could not be compared: add neighbours[].probe`);
+}
+
+export const nodeConfigDiffers = {
+  id: 'node-config-differs',
+  title: '{suspect} is configured differently from the other nodes',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart it after the change.",
+  variants: {
+    'no-majority': { title: '{suspects} are configured differently, without a majority', firstCheck: NO_MAJORITY_CHECK },
+    'lacks-item': {
+      title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
+      firstCheck: COPY_CONFIGURATION_CHECK,
+    },
+    'one-has-item': { title: 'Only {owners} has {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_CHECK },
+    'few-have-item': { title: 'Only {owners} have {item}, which a declared route needs', firstCheck: COPY_CONFIGURATION_CHECK },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeOtherVersion = {
+  id: 'node-other-version',
+  title: '{suspect} runs a different version than the other nodes',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck: 'Install the version of the other nodes on {suspect} and restart it.',
+  variants: {
+    'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_CHECK },
+  },
+} as const satisfies FindingDefinition;
+
+export const notAsDeclared = {
+  id: 'not-as-declared',
+  title: 'No node has what the cluster file declares for {item}',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck: 'Compare the declared value or query of {item} with the response of one node.',
+} as const satisfies FindingDefinition;
+
+export const nodeOfAnotherEnvironment = {
+  id: 'node-of-another-environment',
+  title: '{suspect} is not a node of this cluster',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'token-works-here-not-there',
+  fix: 'infrastructure',
+  firstCheck:
+    "Find out who has the address of {suspect} now: DNS record, endpoints of the service, a reused pod or container address. If it is the right node, it was started with another cluster's aisbf.json.",
+  detect: {
+    component: 'node',
+    where: (testCase, view) => isUnknownToken(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase),
+    when(match) {
+      const probes = match.cases.filter(isTokenProbe);
+      const [users, others] = partition(probes, (probe) => isUserCase(match.view, probe));
+      return users.length > 0 && others.length > 0 && areAllFailures(match, probes) && !match.cases.some(failsWith('of-neighbour'));
+    },
+    explains: effectsOfForeignNode,
+    facts: (match) => [rejectedIdentitiesFact(match), unprobedNeighboursFact(match)],
+    next: requestHealth,
+  },
+  values: { environment: fromFailures('environment') },
+  variants: {
+    'declared-neighbour': {
+      title: 'The address of {suspect} leads to a node of {environment}',
+      detect: {
+        component: 'node',
+        codes: ['of-neighbour'],
+        explains: effectsOfForeignNode,
+        facts: (match) => [rejectedIdentitiesFact(match), fact`it accepts the token of ${listed(match.failures, 'environment')}`],
+        next: requestHealth,
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const clockSkew = {
+  id: 'clock-skew',
+  title: { one: 'The clock of {suspect} is {skew} others', several: 'The clocks of {suspects} disagree' },
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Check whether time synchronisation (chrony, ntpd) runs on the machine of {suspects}.',
+  detect: {
+    component: 'node-or-store',
+    codes: ['clock-skewed'],
+    where: (testCase) => !flag(testCase, 'tie'),
+    combine: false,
+    facts: skewFacts,
+    next: requestHealth,
+  },
+  values: { skew: fromFailures(skewOf) },
+  variants: {
+    redis: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'redis'), layer: 'cache' },
+    mysql: { when: ({ failures }) => failures.some(({ cell }) => cell.part === 'mysql'), layer: 'database' },
+    tie: {
+      detect: {
+        component: 'node-or-store',
+        codes: ['clock-skewed'],
+        where: (testCase) => flag(testCase, 'tie'),
+        attribution: 'ambiguous',
+        facts: skewFacts,
+        next: requestHealth,
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const releaseDefect = {
+  id: 'release-defect',
+  title: 'AISBF {release} cannot call providers of type {types}',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Look for "NameError" in a node\'s log. The type kilo works with every OpenAI-compatible endpoint; set it for {suspects}.',
+  variants: {
+    'user-routes': {
+      title: 'AISBF {release} cannot serve user rotations or autoselects',
+      fix: 'route-policy',
+      firstCheck: "Let the application call a global rotation, or one of the user's own providers (user-provider:ID).",
+    },
+    'ollama-streams': {
+      title: 'AISBF {release} cannot stream from providers of type ollama',
+      firstCheck: "Set the type kilo for {suspects}, with Ollama's endpoint /v1, or let the application send plain chats.",
+    },
+    endpoints: {
+      title: 'AISBF {release} cannot serve this endpoint',
+      fix: 'route-policy',
+      firstCheck: 'Let the application call the provider directly for this endpoint, or run a release without the defect.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const releaseTooOld = {
+  id: 'release-too-old',
+  title: 'AISBF {release} is too old for aisbf-check',
+  severity: 'warning',
+  layer: null,
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Update AISBF to have everything tested: aisbf-check supports {oldest} to {newest}.',
+  outranks: ['schema-behind'],
+} as const satisfies FindingDefinition;

@@ -1,0 +1,188 @@
+import { count, dataIs, failed, failedWith, failsWith, hasData, reachCases, texts } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { PatternName } from '../../../model/pattern-name.js';
+import { sourcesIn } from '../../../patterns/sources.js';
+import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../describe/fact-text.js';
+import { probeTokenOften } from '../../describe/follow-up.js';
+import { isOfCheck, isUnknownToken } from '../../facts/case-kinds.js';
+import { isServerError } from '../../facts/look-ups.js';
+import { nodePatternOf } from '../../facts/node-of-case.js';
+import { followsDatabase } from '../../facts/other-database.js';
+import { seriesIn } from '../../facts/shown-patterns.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.js';
+import { someFailureHas } from '../match-queries.js';
+import { runDoctor } from '../next-commands.js';
+
+const processFacts = ({ failures }: Match): readonly string[] => atMost(5, reasonsOf(failures));
+
+const differsInErrors = (testCase: JudgedCase): boolean => dataIs(testCase, 'differsIn', 'errors');
+
+/** Errors that follow the time, the load or MySQL do not depend on which worker takes the request. */
+function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
+  const patterns: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
+  if (patterns.includes(nodePatternOf(view, testCase))) return true;
+  return sourcesIn(seriesIn(view)).some(({ site: [near, far] }) => near.id === testCase.cell.node && far?.kind === 'store');
+}
+
+const serverErrorsOf = (match: Match): readonly JudgedCase[] => [
+  ...match.cases.filter(
+    (testCase) => (failed(testCase) && count(testCase, 'status') >= 500) || failedWith(testCase, 'internal-error', 'gateway-error'),
+  ),
+  ...servedByNodes(match).filter(isServerError),
+  ...balancedChats(match, isServerError),
+];
+
+const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
+  ...[...match.cases, ...servedByNodes(match)].filter(isUnknownToken),
+  ...balancedChats(match, isUnknownToken),
+  ...match.cases.filter((testCase) => followsDatabase(match.view, testCase)),
+];
+
+function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
+  const { cases } = match;
+  const comparisons = cases.filter((testCase) => isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency', 'node-models'));
+  return [
+    ...effectsOfLostRequests(match),
+    ...cases.filter(failsWith('several-processes')),
+    ...(cases.some(differsInErrors) ? serverErrorsOf(match) : unknownTokensOf(match)),
+    ...(cases.some((testCase) => dataIs(testCase, 'differsIn', 'configuration')) ? comparisons.filter(failed) : []),
+  ];
+}
+
+const shareOfResponses =
+  (predicate: string) =>
+  ({ failures }: Match) =>
+    failures.map((testCase) => fact`${listed(testCase, 'lost')} of ${listed(testCase, 'of')} responses ${predicate}`);
+
+const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataIs(testCase, 'proven', false));
+
+export const nodeHasSeveralProcesses = {
+  id: 'node-has-several-processes',
+  title: {
+    one: 'Several processes respond at the address of {suspect}',
+    several: 'Several processes respond at the addresses of {suspects}',
+    all: 'Several processes respond at the address of every node',
+  },
+  severity: 'warning',
+  layer: 'node',
+  symptom: null,
+  fix: 'harness',
+  firstCheck:
+    "Are they workers? Then declare their number for each such node in the cluster file, as in workers: 2. Else the node's url leads to a balancer or to a stray process.",
+  detect: {
+    component: 'node',
+    codes: ['several-processes'],
+    where: (testCase) => !hasData(testCase, 'workers') && !hasData(testCase, 'leadsTo'),
+    facts: (match) => [
+      ...processFacts(match),
+      'new connections get different orders of methods, and each process draws one when it starts',
+    ],
+  },
+  variants: {
+    'more-than-declared': {
+      title: {
+        one: '{suspect} has more processes than declared',
+        several: '{suspects} have more processes than declared',
+        all: 'Every node has more processes than declared',
+      },
+      severity: 'error',
+      fix: 'infrastructure',
+      firstCheck: "List the processes that serve the node's address, and compare their number with workers: in the cluster file.",
+      detect: {
+        component: 'node',
+        codes: ['several-processes'],
+        where: (testCase) => hasData(testCase, 'workers') && !hasData(testCase, 'leadsTo'),
+        facts: processFacts,
+      },
+    },
+    'other-nodes': {
+      title: {
+        one: 'The address of {suspect} seems to lead to other nodes',
+        several: 'The addresses of {suspects} seem to lead to other nodes',
+        all: 'The address of every node seems to lead to other nodes',
+      },
+      firstCheck: "Check the node's url in the cluster file: it must lead to that node alone, not to a balancer.",
+      detect: { component: 'node', codes: ['several-processes'], where: (testCase) => hasData(testCase, 'leadsTo'), facts: processFacts },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeWorkersDiffer = {
+  id: 'node-workers-differ',
+  title: { one: 'Part of {suspect} does not use the shared database', several: 'Parts of {suspects} do not use the shared database' },
+  severity: 'error',
+  layer: 'database',
+  symptom: 'change-not-visible',
+  fix: 'infrastructure',
+  firstCheck:
+    'List the processes that serve the address of {suspects}: a worker or replica that was started at another time fell back to SQLite, or has another configuration.',
+  outranks: ['node-has-several-processes'],
+  detect: {
+    component: 'node',
+    where: (testCase) => failed(testCase) && dataIs(testCase, 'pattern', 'workers'),
+    when: ({ view, cases }) => !cases.some((testCase) => differsInErrors(testCase) && hasOtherCause(view, testCase)),
+    explains: effectsOfDifferentWorkers,
+    facts: shareOfResponses("that depend on a user's token reject it as unknown; the same token is accepted in the others"),
+    next: ({ view, nodes: [node = ''] }) => probeTokenOften(view, node),
+    comparedWith: 'same-checks',
+  },
+  variants: {
+    configuration: {
+      when: someFailureHas('differsIn', 'configuration'),
+      facts: shareOfResponses('know other global tokens, providers or rotations than the others do'),
+      title: {
+        one: 'Part of {suspect} has another configuration than the rest',
+        several: 'Parts of {suspects} have another configuration than the rest',
+      },
+      layer: 'node',
+    },
+    errors: {
+      when: someFailureHas('differsIn', 'errors'),
+      facts: shareOfResponses('to equal requests are errors of the server; no other node has any'),
+      title: {
+        one: '{suspect} returns errors for some identical requests',
+        several: '{suspects} return errors for some identical requests',
+      },
+      layer: 'node',
+      symptom: 'every-other-request-fails',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodesAreOneProcess = {
+  id: 'nodes-are-one-process',
+  title: '{suspects} are one process, declared as {count} nodes',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Compare the addresses of {suspects} in the cluster file: a name, a proxy or a balancer leads to the same node twice.',
+  detect: {
+    component: 'node',
+    codes: ['one-process'],
+    splitBy: (testCase) => texts(testCase, 'nodes'),
+    combine: true,
+    // No other node remains to compare with, and a balancer that names one of these nodes never names the others.
+    explains: ({ view, nodes }) => [
+      ...view.cells.filter((testCase) => dataIs(testCase, 'because', 'one-process')),
+      ...reachCases(view).filter((testCase) => failedWith(testCase, 'node-not-reached') && nodes.includes(testCase.cell.node ?? '')),
+    ],
+    facts: ({ failures }) => [
+      isUnproven(failures)
+        ? fact`${listed(failures, 'nodes')} list methods in the same order, which each process draws when it starts`
+        : fact`failed logins of a made-up name that were sent to one of ${listed(failures, 'nodes')} locked it on the others, and that count is kept per process`,
+      fact`they give ${listed(failures, 'origins')} as their own address`,
+      'comparisons count them as one node',
+    ],
+    next: (match) => (isUnproven(match.failures) ? undefined : runDoctor(match)),
+  },
+  values: { count: ({ failures }) => counted(distinctValues(failures, 'nodes')) },
+  variants: {
+    'looks-alike': {
+      when: ({ failures }) => isUnproven(failures),
+      title: '{suspects} look like one process, declared as {count} nodes',
+      severity: 'warning',
+    },
+  },
+} as const satisfies FindingDefinition;

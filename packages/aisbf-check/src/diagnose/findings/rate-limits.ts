@@ -1,0 +1,164 @@
+import { dataIs, failedWith, failsWith, map, numberIn } from '../../judge/result-queries.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import type { Suspect } from '../../model/finding.js';
+import { counted, distinctValues, fact, fromFailures, listed, nodeNames } from '../describe/fact-text.js';
+import { singleIdentityFact } from '../describe/identity-text.js';
+import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
+import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
+import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
+import { isTurnedAway } from '../facts/partial-failures.js';
+import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
+import type { FindingDefinition, Match } from './definition.js';
+import { balancedChats, balancedReads, blockedCases } from './effects.js';
+import { someFailureIs } from './match-queries.js';
+
+const isLimitedByProxy = ({ failures }: Match): boolean =>
+  failures.some(({ basis }) => basis?.author === 'proxy') && !failures.some(({ basis }) => basis?.author === 'node');
+
+const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
+
+const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
+  Object.entries(map(testCase, 'byNode')).map(
+    ([node, counts]) => `${node} rejected ${numberIn(counts, 'refused')} of ${numberIn(counts, 'of')}`,
+  );
+
+const declaredLimitFacts = ({ failures }: Match) => [
+  fact`declared: ${listed(failures, 'requests')} requests in ${listed(failures, 'windowSeconds')} s, counted per ${listed(failures, 'declared')}`,
+  ...failures.flatMap(rejectionsByNode),
+];
+
+export const nodeRateLimits = {
+  id: 'node-rate-limits',
+  title: '{suspect} rate-limits clients, and other nodes do not',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "Compare the rate limit settings in {suspect}'s aisbf.json with another node's.",
+  detect: {
+    component: 'node',
+    where: (testCase, view) => isTurnedAway(testCase) && !isOnBrokenNode(view, testCase),
+    when: ({ view, failures }) => areSpecificToNode(view, failures),
+    explains: (match) => [
+      ...blockedCases(match),
+      ...balancedChats(match, (chat) => isTurnedAway(chat) || failedWith(chat, 'gateway-error')),
+      ...balancedReads(match),
+    ],
+    facts: ({ failures }) => [
+      fact`${nodeNames(failures)} rejected ${counted(failures, 'request')} with 429; other nodes accepted the same`,
+    ],
+    comparedWith: 'same-checks',
+  },
+  variants: {
+    slows: { severity: 'warning' },
+    'by-proxy': {
+      when: isLimitedByProxy,
+      title: 'A proxy in front of {suspect} rate-limits clients',
+      firstCheck: "Read the rate limit of the proxy on {suspect}'s machine (nginx: limit_req); other nodes have none, or a higher one.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const everyNodeRateLimits = {
+  id: 'every-node-rate-limits',
+  title: 'Every node rate-limited this run (HTTP 429)',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'harness',
+  firstCheck:
+    'Compare client_rate_limiting in aisbf.json with what a run sends (aisbf-check diagnose --plan): send less with --check, --route and --node, or exempt the address of this machine.',
+  outranks: ['node-rate-limits'],
+  detect: {
+    component: 'cluster',
+    where: (testCase, view) => isTurnedAway(testCase) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
+    when: ({ view, failures }) => areOnEveryWorkingNode(view, failures),
+    suspects: rateLimitSetting,
+    explains: (match) => [...match.cases.filter(isTurnedAway).filter(isThroughBalancer), ...blockedCases(match), ...balancedReads(match)],
+    facts: ({ view, failures }) => [
+      fact`${counted(failures, 'request')} were rate-limited, on every node`,
+      singleIdentityFact(view, failures),
+    ],
+    comparedWith: 'same-checks',
+  },
+  variants: {
+    'by-edge': {
+      when: isLimitedByProxy,
+      title: 'An edge in front of every node rate-limits this run (HTTP 429)',
+      layer: 'balancer',
+      firstCheck:
+        "Read the rate limit of the proxy that the nodes' addresses lead to, and exempt the address of this machine, or send less.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const rateLimitCountedDifferently = {
+  id: 'rate-limit-counted-differently',
+  title: 'Each node counts client requests alone: the limit is N times too high',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'Released nodes count in memory: divide the limit by the number of nodes, use sticky sessions in the balancer, or limit clients in the balancer.',
+  detect: {
+    component: 'cluster',
+    codes: ['limit-counted-otherwise'],
+    suspects: rateLimitSetting,
+    facts: declaredLimitFacts,
+  },
+  variants: {
+    together: {
+      when: ({ failures }) => failures.some((testCase) => !dataIs(testCase, 'counted', 'node')),
+      title: 'All nodes count client requests together: the limit is too low',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const rateLimitNotAsDeclared = {
+  id: 'rate-limit-not-as-declared',
+  title: '{nodes}: clients are rejected before {requests} requests in {seconds} s',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Compare client_rate_limiting in aisbf.json of every node with what the cluster file declares (rateLimit).',
+  detect: {
+    component: 'cluster',
+    codes: ['limit-tighter', 'limit-not-in-force'],
+    suspects({ view, failures }) {
+      const nodes = distinctValues(failures, 'nodes');
+      const isOneOfSeveral = nodes.length === 1 && !hasOneNode(view);
+      return isOneOfSeveral && failures.some(failsWith('limit-tighter')) ? nodes.map(nodeSuspect) : rateLimitSetting();
+    },
+    facts: declaredLimitFacts,
+  },
+  values: { nodes: fromFailures('nodes'), requests: fromFailures('requests'), seconds: fromFailures('windowSeconds') },
+  variants: {
+    'not-in-force': {
+      when: someFailureIs('limit-not-in-force'),
+      title: 'The declared client rate limit ({requests} requests in {seconds} s) is not in force',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const clientRefused = {
+  id: 'client-refused',
+  title: 'This client was refused after it sent many requests',
+  severity: 'warning',
+  layer: null,
+  symptom: null,
+  fix: 'harness',
+  firstCheck: 'Exempt the address of this machine from the rate limit or the guard against password guessing, or send less with --check.',
+  outranks: [
+    'balancer-fails',
+    'balancer-rate-limits',
+    'balancer-returns-errors',
+    'every-node-rate-limits',
+    'node-rate-limits',
+    'node-proxy-returns-errors',
+  ],
+  variants: {
+    routes: { title: 'This client was refused before it could test the routes', severity: 'error' },
+  },
+} as const satisfies FindingDefinition;

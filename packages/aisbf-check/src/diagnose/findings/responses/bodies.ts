@@ -1,0 +1,206 @@
+import { casesOf, dataIs, failsWith, hasCode, text } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { atMost, fact, firstValue, fromFailures, listed, lowest, quantity } from '../../describe/fact-text.js';
+import { probeLength, probeLong } from '../../describe/follow-up.js';
+import { hasNode, isDirect } from '../../facts/case-kinds.js';
+import type { Explanation, FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
+
+const NODE_LIMIT_CHECK =
+  'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
+
+const sizeFacts = ({ failures }: Match) => [
+  fact`a request of ${firstValue(failures, 'refused')} bytes gets: ${firstValue(failures, 'response')}`,
+  fact`one of ${firstValue(failures, 'accepted')} bytes is read; ${listed(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
+];
+
+const isRefusedWith =
+  (status: number) =>
+  ({ failures: [first] }: Match): boolean =>
+    first?.basis?.status === status;
+
+const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOf(view, 'request-size');
+
+const endlessResponses = ({ view }: Match): readonly JudgedCase[] => view.cells.filter(failsWith('too-long'));
+
+const endlessEvidence: Explanation = {
+  facts: ({ failures }) =>
+    atMost(
+      3,
+      failures.map((testCase) => text(testCase, 'message')),
+    ),
+  next({ view, failures }) {
+    const requests = failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.question ?? []);
+    // Only a read is suggested, because a chat costs money.
+    const read = requests.find((request) => request.kind === 'http' && request.method === 'GET');
+    return read?.kind === 'http' ? probeLength(view, read) : undefined;
+  },
+  comparedWith: 'same-checks',
+};
+
+export const requestSizeLimited = {
+  id: 'request-size-limited',
+  title: 'The balancer refuses large requests that the nodes accept',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Read the balancer's limit for request bodies (nginx: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+  detect: {
+    component: 'balancer',
+    codes: ['size-refused'],
+    facts: sizeFacts,
+  },
+  values: { declared: fromFailures('declared') },
+  variants: {
+    node: {
+      title: {
+        one: '{suspect} refuses large requests that the other nodes accept',
+        several: '{suspects} refuse large requests that the other nodes accept',
+      },
+      layer: 'node',
+      firstCheck:
+        "Compare the limit for request bodies in front of {suspects} with the other nodes' (nginx or sidecar on the machine: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+      detect: {
+        component: 'node',
+        codes: ['size-refused'],
+        onNodes: 'some',
+        // The balancer chooses such a node for some requests only.
+        explains: (match) => allSizeCases(match).filter((testCase) => !hasNode(testCase) && !hasCode(testCase, 'size-refused')),
+        facts: sizeFacts,
+        comparedWith: 'same-checks',
+      },
+    },
+    'every-node': {
+      title: 'Every node refuses requests below the declared size',
+      layer: 'node',
+      firstCheck: NODE_LIMIT_CHECK,
+      detect: { component: 'node', codes: ['size-refused'], onNodes: 'all', explains: allSizeCases, facts: sizeFacts },
+    },
+    'no-buffer': {
+      refinesWhen: isRefusedWith(500),
+      firstCheck:
+        'Read the error log of the proxy: can it write to its temporary folder for request bodies (nginx: `client_body_temp_path`)? A configured limit would return 413.',
+    },
+    firewall: {
+      refinesWhen: isRefusedWith(403),
+      firstCheck: 'Look at the size rule of the web application firewall. It must accept bodies of {declared} bytes.',
+    },
+    'behind-balancer': {
+      title: 'Every node refuses requests below the declared size',
+      layer: 'node',
+      firstCheck: NODE_LIMIT_CHECK,
+      detect: { component: 'cluster', codes: ['size-refused-by-nodes'], explains: allSizeCases, facts: sizeFacts },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const responsesCorrupted = {
+  id: 'responses-corrupted',
+  title: {
+    one: '{suspect} sends compressed responses that clients cannot read',
+    several: '{suspects} send unreadable compressed responses',
+  },
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'Compare `curl -i --compressed` with plain `curl -i` on {suspects}: a proxy may unpack the body and keep `Content-Encoding`, or compress twice.',
+  detect: { component: 'node', codes: ['wrong-encoding'] },
+  variants: {
+    truncated: {
+      title: { one: '{suspect} truncates long responses', several: '{suspects} truncate long responses' },
+      firstCheck: 'Read the error log of the proxy in front of {suspects}: can it write its temporary files?',
+      detect: {
+        component: 'node',
+        codes: ['truncated'],
+        explains: (match) => [...match.cases.filter(failsWith('garbage')), ...balancedChats(match, failsWith('garbage'))],
+      },
+    },
+    'balancer-encoding': {
+      title: 'The balancer sends compressed responses that clients cannot read',
+      layer: 'balancer',
+      symptom: null,
+      firstCheck:
+        'Compare `curl -i --compressed` with plain `curl -i` through the balancer: it may unpack the body and keep `Content-Encoding`, or compress twice.',
+      detect: { component: 'balancer', codes: ['wrong-encoding'] },
+    },
+    'balancer-truncated': {
+      title: 'The balancer truncates long responses',
+      layer: 'balancer',
+      symptom: null,
+      firstCheck: "Read the balancer's error log: can it write to its temporary folder (nginx: `proxy_temp_path`), and is that disk full?",
+      detect: {
+        component: 'balancer',
+        codes: ['truncated'],
+        explains: (match) => [...match.cases.filter(failsWith('garbage')), ...blockedCases(match)],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const responsesWithoutEnd = {
+  id: 'responses-without-end',
+  title: {
+    one: '{suspect} sends responses that are too long or never end',
+    several: '{suspects} send responses that are too long or never end',
+    all: 'Every node sends responses that are too long or never end',
+  },
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'Look at what repeats in the response to the request below: a stream that is not closed, a proxy that sends the same again, a listing that grows.',
+  detect: {
+    component: 'node',
+    codes: ['too-long'],
+    attribution: 'attributed',
+    explains: (match) => [...endlessResponses(match), ...blockedCases(match), ...balancedReads(match)],
+    ...endlessEvidence,
+  },
+  variants: {
+    balancer: {
+      title: 'The balancer sends responses that are too long or never end',
+      layer: 'balancer',
+      detect: {
+        component: 'balancer',
+        codes: ['too-long'],
+        when: (match) => !endlessResponses(match).some(isDirect),
+        explains: endlessResponses,
+        ...endlessEvidence,
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeLongResponsesStall = {
+  id: 'node-long-responses-stall',
+  title: {
+    one: '{suspect}: responses above {bytes} bytes never arrive whole',
+    several: '{suspects}: responses above {bytes} bytes never arrive whole',
+  },
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'From here, ping {suspects} with full packets that may not be fragmented (`ping -M do -s 1472 HOST`), then compare the MTU of every hop: VPN, overlay network, tunnel. If they are cut instead, look for a full disk or buffer of the proxy in front.',
+  outranks: ['node-drops-connections'],
+  detect: {
+    component: 'node',
+    codes: ['no-answer'],
+    where: (testCase) => dataIs(testCase, 'pattern', 'size'),
+    explains: (match) => [...[...match.cases, ...servedByNodes(match)].filter(failsWith('no-answer')), ...effectsOfLostRequests(match)],
+    facts: ({ failures }) =>
+      failures.map(
+        (testCase) =>
+          fact`${quantity(testCase, 'lost', 'response')} of ${testCase.cell.node} with ${listed(testCase, 'stalledBytes')} bytes or more were truncated or lost; all others arrived, the longest with ${listed(testCase, 'arrivedBytes')} bytes`,
+      ),
+    next: ({ view, nodes: [node = ''] }) => probeLong(view, node),
+    comparedWith: 'same-checks',
+  },
+  values: { bytes: ({ failures }) => lowest(failures, 'arrivedBytes') },
+} as const satisfies FindingDefinition;

@@ -1,0 +1,269 @@
+import { casesOf, count, failedWith, failsWith, flag, hasData, isChat, passed, text, texts } from '../../../judge/result-queries.js';
+import type { JudgedCase } from '../../../judge/run-view.js';
+import { counted, distinctValues, fact, factIf, fromFailures, listed, nodeNames, quantity } from '../../describe/fact-text.js';
+import { singleIdentityFact } from '../../describe/identity-text.js';
+import { isBalancerReads, isDirect, isOfCheck, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBlocked } from '../../facts/consequences.js';
+import { isLate } from '../../facts/look-ups.js';
+import { areOnEveryWorkingNode, areSpecificToNode, passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
+import { hasOneNode, isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
+import { timedOut } from '../../facts/node-states.js';
+import { failsAsWhole } from '../../facts/partial-failures.js';
+import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, servedByNodes } from '../effects.js';
+import { someFailureHas } from '../match-queries.js';
+
+/** A delay below this makes only a warning, unless a declared limit is exceeded too. */
+const MIN_ERROR_DELAY_MS = 1000;
+
+const isLongDelay = (testCase: JudgedCase): boolean => count(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
+
+const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
+  cases.some((testCase) => testCase.cell.part === 'connections' && passed(testCase));
+
+function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
+  const { view, cases, nodes } = match;
+  const timeouts = () => [
+    ...cases.filter(failsWith('no-answer')),
+    ...servedByNodes(match).filter(timedOut),
+    ...balancedChats(match, timedOut),
+  ];
+  return [
+    ...blockedCases(match),
+    ...heldStreams(match),
+    ...balancedChats(match, failsWith('too-slow', 'gateway-error')),
+    ...balancedReads(match),
+    ...view.cells.filter((testCase) => failedWith(testCase, 'delayed') && nodes.includes(text(testCase, 'servedNode') ?? '')),
+    ...(acceptsConnections(cases) ? timeouts() : []),
+    ...(cases.some((testCase) => flag(testCase, 'onLongResponses')) ? casesOf(view, 'request-size').filter(isBlocked) : []),
+  ];
+}
+
+const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => isOfCheck(testCase, 'node-models'));
+
+export const balancerSlow = {
+  id: 'balancer-slow',
+  title: 'The balancer responds too slowly',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Look at the load of the balancer's machine, and at how long it waits for DNS, for a connection to a node, or in a queue.",
+  outranks: ['balancer-fails'],
+  detect: {
+    component: 'balancer',
+    codes: ['too-slow'],
+    where: isBalancerReads,
+    explains: (match) => [...match.cases.filter(failsWith('too-slow')), ...heldStreams(match), ...blockedCases(match)],
+    comparedWith: 'same-checks',
+  },
+  variants: {
+    later: {
+      when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReads),
+      title: 'The balancer responds much later than its nodes',
+      severity: 'warning',
+    },
+    'new-connections': { when: someFailureHas('delay', 'slow-to-connect'), title: 'The balancer responds slowly on each new connection' },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeSlow = {
+  id: 'node-slow',
+  title: '{suspect} responds too slowly',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: "Compare the load of {suspect}'s machine and its round trip time with those of the other nodes.",
+  detect: {
+    component: 'node',
+    codes: ['too-slow'],
+    where: (testCase, view) => !isOnBrokenNode(view, testCase),
+    when: ({ view, failures }) => areSpecificToNode(view, failures),
+    explains: effectsOfSlowNode,
+    facts: ({ failures }) => [
+      listed(
+        failures.filter((testCase) => isOfCheck(testCase, 'node-health')),
+        ({ verdict }) => verdict.reason,
+      ) ??
+        fact`${counted(failures, 'response')} of ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same in time`,
+    ],
+  },
+  variants: {
+    later: {
+      when: ({ failures }) =>
+        failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasData(testCase, 'delay')),
+      title: '{suspect} responds much later than the other nodes',
+      severity: 'warning',
+      symptom: null,
+    },
+    'long-responses': {
+      when: someFailureHas('onLongResponses', true),
+      title: 'Long responses of {suspect} arrive slowly',
+      severity: 'warning',
+      symptom: null,
+      firstCheck:
+        'Measure the throughput between here and {suspect} (iperf3), and look for a limit of bandwidth, a full VPN or lost packets (`ip -s link`).',
+    },
+    'new-connections': {
+      when: someFailureHas('onNewConnections', true),
+      title: '{suspect} responds too slowly on each new connection',
+      firstCheck:
+        "Look up the address of a client on {suspect}'s machine (`getent hosts ADDRESS`): a server that looks up its clients' names waits for DNS. Then look at the queue of connections that wait to be accepted (`ss -ltn`, Recv-Q).",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const everyNodeSlow = {
+  id: 'every-node-slow',
+  title: 'Every chat is too slow on every node and provider',
+  severity: 'error',
+  layer: null,
+  symptom: null,
+  fix: null,
+  firstCheck:
+    "Time one chat on a node's own machine, and one request to a provider's endpoint from there: which is slow, the link from here, a shared store (MySQL, Redis) or the providers? If the models are that slow, raise expect.maxLatencyMs.",
+  detect: {
+    component: 'cluster',
+    codes: ['too-slow'],
+    where: (testCase, view) => !hasOneNode(view) && isDirect(testCase) && !isOnBrokenNode(view, testCase),
+    when: ({ view, failures }) =>
+      areOnEveryWorkingNode(
+        view,
+        failures.filter((testCase) => failsAsWhole(view, testCase.cell.node ?? '', testCase)),
+      ) && spanSeveralProviders(failures),
+    explains: (match) => [
+      ...match.cases.filter(failsWith('too-slow')).filter(isThroughBalancer),
+      ...blockedCases(match),
+      ...balancedReads(match),
+    ],
+    facts: ({ view, failures }) => [
+      fact`${counted(failures, 'request')} came later than the routes allow, and none in time`,
+      singleIdentityFact(view, failures),
+    ],
+    attribution: 'aliased',
+    rivals: ({ failures }) => [distinctValues(failures, providerOf).map(providerSuspect)],
+    comparedWith: 'same-checks',
+  },
+} as const satisfies FindingDefinition;
+
+export const nodePauses = {
+  id: 'node-pauses',
+  title: '{suspect} responds late intermittently',
+  severity: 'warning',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'On the machine of {suspect}, look for a lack of processor time (`vmstat 1`: columns r and st), for swapping, and for network errors (`ip -s link`).',
+  detect: {
+    component: 'node',
+    codes: ['pauses'],
+    explains: ({ cases }) => cases.filter(failsWith('too-slow')),
+    facts: ({ failures }) => [
+      fact`it was late ${quantity(failures, 'lost', 'time')} in ${quantity(failures, 'of', 'response')} to GET /, by up to ${listed(failures, 'ms')} ms; other nodes ${quantity(failures, 'elsewhere', 'time')}`,
+    ],
+    comparedWith: 'same-checks',
+  },
+} as const satisfies FindingDefinition;
+
+export const requestsDelayed = {
+  id: 'requests-delayed',
+  title: '{suspect} responds late to one kind of request',
+  severity: 'warning',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Time the quoted request on the machine of {suspect}, with and without the proxy in front of it.',
+  outranks: ['node-slow', 'node-drops-connections', 'node-requests-hang'],
+  detect: {
+    component: 'node',
+    codes: ['delayed'],
+    explains: (match) => [
+      ...[...match.cases, ...servedByNodes(match)].filter(isLate),
+      ...balancedChats(match, isLate),
+      ...heldStreams(match),
+      ...(match.cases.some(isLate) ? blockedCases(match) : []),
+    ],
+    comparedWith: 'same-checks',
+  },
+  values: { needs: fromFailures('needs') },
+  variants: {
+    store: {
+      when: ({ failures }) => failures.some((testCase) => texts(testCase, 'needs').length > 0),
+      title: '{suspect} responds late to requests that need {needs}',
+      firstCheck:
+        'Measure the round trip time from the machine of {suspect} to {needs} for a minute, and compare it with that of another node.',
+    },
+    'beyond-limits': { when: ({ cases }) => cases.some(isLate), severity: 'error' },
+    balancer: {
+      title: 'The balancer delays some requests',
+      layer: 'balancer',
+      firstCheck:
+        "Look at the load of the balancer's machine, at reloads of its configuration, and at rules that inspect the quoted request.",
+      detect: { component: 'balancer', codes: ['delayed'], where: (testCase) => !hasData(testCase, 'servedNode'), explains: heldStreams },
+    },
+    link: {
+      title: 'Requests are delayed between the balancer and {suspect}',
+      layer: 'balancer',
+      firstCheck: "From the balancer's machine, time requests to {suspect} at the address in the balancer's configuration.",
+      detect: {
+        component: 'balancer',
+        codes: ['delayed'],
+        where: (testCase) => hasData(testCase, 'servedNode'),
+        explains: heldStreams,
+        suspects: ({ failures }) => [balancerSuspect, nodeSuspect(listed(failures, 'servedNode') ?? '')],
+      },
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeRequestsHang = {
+  id: 'node-requests-hang',
+  title: '{suspect}: requests that need Redis hang',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
+  outranks: ['node-drops-connections'],
+  detect: {
+    component: 'node',
+    where: (testCase, view) => timedOut(testCase) && !hasOneNode(view),
+    when: ({ view, failures, cases }) =>
+      acceptsConnections(cases) &&
+      spanSeveralProviders(failures.filter((testCase) => isChat(testCase) && passesOnSomeNode(view, testCase))) &&
+      cases.filter(failsWith('no-answer')).every(timedOut) &&
+      !cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && passed(testCase)),
+    explains: (match) => [
+      ...blockedCases(match),
+      ...balancedChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),
+      ...balancedReads(match),
+      ...cacheReads(match),
+    ],
+    facts({ view, failures, cases }) {
+      const chats = failures.filter(isChat);
+      const lookUps = userTokenProbes(view, cases);
+      return [
+        fact`it accepted ${counted(chats, 'chat')} over ${listed(chats, providerOf)} and responded to none; every new connection was accepted`,
+        factIf(listingsHang(failures), 'its listings of models hang as well, so no single provider is the cause'),
+        factIf(lookUps.length > 0 && lookUps.every(passed), 'it looks users up, so the database is not the cause'),
+      ];
+    },
+  },
+  variants: {
+    'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang over every provider' },
+    stopped: {
+      when: ({ view, failures }) =>
+        failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
+        failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
+      facts: ({ failures }) => [
+        fact`${counted(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
+      ],
+      title: '{suspect} stopped responding during the run',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to nobody.',
+    },
+  },
+} as const satisfies FindingDefinition;

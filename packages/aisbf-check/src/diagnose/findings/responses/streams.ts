@@ -1,0 +1,138 @@
+import { failsWith, passed } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { atMost, fact, listed } from '../../describe/fact-text.js';
+import { isThroughBalancer } from '../../facts/case-kinds.js';
+import { isCutStream } from '../../facts/cut-stream.js';
+import { decisiveExchange } from '../../facts/gateway-responses.js';
+import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import type { FindingDefinition, Match } from '../definition.js';
+import { resendChat } from '../next-commands.js';
+
+const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
+  passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
+
+/** The test cases through the balancer that only pass on a failure of a node. */
+const passedOnByBalancer = (view: RunView, failsAlike: (testCase: JudgedCase) => boolean): readonly JudgedCase[] =>
+  view.cells.filter((testCase) => isThroughBalancer(testCase) && failsAlike(testCase) && failsDirectlyToo(view, testCase));
+
+const bufferedStream = (testCase: JudgedCase): string | undefined =>
+  fact`a complete stream arrived within ${listed(testCase, 'spreadMs')} ms in each of ${listed(testCase, 'tries')} tries`;
+
+function truncatedStream(view: RunView, testCase: JudgedCase): string {
+  const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
+  return `a stream ended after ${arrivalsMs.length} pieces and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, without its end`;
+}
+
+/** Describes the same stream from a node that completes it. */
+function completeStream({ view, failures }: Match): readonly string[] {
+  const controls = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(passed) ?? []);
+  return atMost(
+    1,
+    controls.map((control) => fact`from ${control.cell.node} ${listed(control, 'pieces')} pieces came, the last complete`),
+  );
+}
+
+export const balancerBuffersStreams = {
+  id: 'balancer-buffers-streams',
+  title: 'The balancer buffers streamed responses',
+  severity: 'warning',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Turn response buffering off in the balancer's configuration (nginx: proxy_buffering off).",
+  detect: {
+    component: 'balancer',
+    codes: ['buffered'],
+    where: isCausedByBalancer,
+    facts: ({ failures }) =>
+      atMost(
+        1,
+        failures.map(
+          (testCase) => fact`through the balancer ${bufferedStream(testCase)}, directly over ${listed(testCase, 'elsewhereMs')} ms`,
+        ),
+      ),
+    next: resendChat,
+  },
+  variants: {
+    declared: { when: ({ view }) => view.ctx.cluster.routes.some(({ expect }) => expect.streaming === true), severity: 'error' },
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeBuffersStreams = {
+  id: 'node-buffers-streams',
+  title: {
+    one: 'Streamed responses from {suspect} arrive all at once (buffered)',
+    several: 'Streamed responses from {suspects} arrive all at once',
+  },
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    'Look for a proxy in front of {suspect} (sidecar, nginx on its machine) and turn its response buffering off (nginx: proxy_buffering off).',
+  detect: {
+    component: 'node',
+    codes: ['buffered'],
+    where: (testCase, view) => passesOnSomeNode(view, testCase),
+    explains: ({ view }) => passedOnByBalancer(view, failsWith('buffered')),
+    facts: ({ failures }) =>
+      atMost(
+        3,
+        failures.map(
+          (testCase) =>
+            fact`from ${testCase.cell.node} ${bufferedStream(testCase)}, from other nodes over ${listed(testCase, 'elsewhereMs')} ms`,
+        ),
+      ),
+    next: resendChat,
+  },
+} as const satisfies FindingDefinition;
+
+export const balancerCutsStreams = {
+  id: 'balancer-cuts-streams',
+  title: 'The balancer ends streamed responses too early',
+  severity: 'error',
+  layer: 'balancer',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: "Compare the balancer's time limits for idle and for long responses, and its limit of response size, with a long stream.",
+  detect: {
+    component: 'balancer',
+    where: (testCase, view) => isCutStream(view, testCase) && isCausedByBalancer(testCase, view),
+    facts: (match) => [
+      ...atMost(
+        1,
+        match.failures.map((testCase) => `through the balancer ${truncatedStream(match.view, testCase)}`),
+      ),
+      ...completeStream(match),
+    ],
+    next: resendChat,
+  },
+} as const satisfies FindingDefinition;
+
+export const nodeCutsStreams = {
+  id: 'node-cuts-streams',
+  title: {
+    one: 'Streams from {suspect} end too early, from other nodes they do not',
+    several: 'Streams from {suspects} end too early, from others not',
+  },
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck:
+    "Look for a proxy in front of {suspect} (sidecar, nginx on its machine) and compare its time and size limits with another node's.",
+  detect: {
+    component: 'node',
+    // If the stream is cut on every node, the provider is the cause.
+    where: (testCase, view) => isCutStream(view, testCase) && passesOnSomeNode(view, testCase),
+    explains: ({ view }) => passedOnByBalancer(view, (testCase) => isCutStream(view, testCase)),
+    facts: (match) => [
+      ...atMost(
+        3,
+        match.failures.map((testCase) => `from ${testCase.cell.node} ${truncatedStream(match.view, testCase)}`),
+      ),
+      ...completeStream(match),
+    ],
+    next: resendChat,
+  },
+} as const satisfies FindingDefinition;

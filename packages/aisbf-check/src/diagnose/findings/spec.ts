@@ -1,0 +1,64 @@
+import type { FindingDefinition } from './definition.js';
+
+export const specFails = {
+  id: 'spec-fails',
+  title: 'Spec "{name}" fails',
+  severity: 'error',
+  layer: null,
+  symptom: null,
+  fix: null,
+  firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
+} as const satisfies FindingDefinition;
+
+export const specFailsOnComponent = {
+  id: 'spec-fails-on-component',
+  title: '{specsFail} on {suspects}',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Compare the configuration, release and database of {suspects} with a node on which the spec passes.',
+  variants: {
+    differently: {
+      title: '{specsFail} in another way on {suspects}',
+      firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
+    },
+    'may-vary': {
+      layer: null,
+      fix: null,
+      firstCheck:
+        'Run the spec again: completions and response times vary. If it fails on {suspects} again, compare the route there with the other nodes.',
+    },
+    balancer: {
+      title: '{specsFail} through the balancer',
+      layer: 'balancer',
+      fix: null,
+      firstCheck:
+        "Send the request through the balancer and to a node, several times. Compare the responses and the balancer's rules for that path.",
+    },
+    identity: {
+      title: '{specsFail} as {suspects}',
+      layer: 'auth',
+      fix: null,
+      firstCheck: 'Compare the role, scope and own configuration of {suspects} with an identity for which the spec passes.',
+    },
+    provider: {
+      title: '{specsFail} with provider {suspects}',
+      layer: 'provider',
+      fix: null,
+      firstCheck: 'Send the chat directly to {suspects}. If it fails there too, take that provider out of the route, or loosen the spec.',
+    },
+    'provider-error': {
+      title: '{specsFail} with an error of {suspects}',
+      layer: 'provider',
+      fix: null,
+      firstCheck: 'Read the quoted error. It shows whether {suspects} is down or rejects this request.',
+    },
+    'no-response': {
+      title: '{specsFail}: no response from {suspects}',
+      layer: null,
+      fix: null,
+      firstCheck: 'Check that {suspects} can be reached from this machine, and read the log there.',
+    },
+  },
+} as const satisfies FindingDefinition;

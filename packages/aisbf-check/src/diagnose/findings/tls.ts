@@ -1,0 +1,114 @@
+import { flag, unique } from '../../judge/result-queries.js';
+import { fact, fromFailures, listed, nodeNames } from '../describe/fact-text.js';
+import { showCertificate } from '../describe/follow-up.js';
+import type { FindingDefinition, Match } from './definition.js';
+
+const REISSUE_CHECK =
+  'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
+
+const offeredVersions = ({ failures }: Match): readonly string[] =>
+  unique(failures.flatMap((testCase) => fact`${testCase.cell.node} offers ${listed(testCase, 'value')}` ?? []));
+
+const inspectCertificate = ({ view, failures: [first] }: Match): string | undefined => first && showCertificate(view, first.cell);
+
+export const certificateExpired = {
+  id: 'certificate-expired',
+  title: 'The certificate of {place} expired on {date}',
+  severity: 'critical',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck: 'Renew {subject} on {places}, reload the server that uses it, and find out why its renewal did not run.',
+  variants: {
+    'every-node': { symptom: null },
+    balancer: { layer: 'balancer', symptom: null },
+    'several-places': { layer: 'network', symptom: null },
+  },
+} as const satisfies FindingDefinition;
+
+export const certificateExpiresSoon = {
+  id: 'certificate-expires-soon',
+  title: 'The certificate of {place} expires in {days}',
+  severity: 'warning',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Check whether the renewal of the certificate on {places} is due, and whether the last one ran.',
+  variants: {
+    balancer: { layer: 'balancer' },
+    'several-places': { layer: 'network' },
+  },
+} as const satisfies FindingDefinition;
+
+export const certificateUntrusted = {
+  id: 'certificate-untrusted',
+  title: 'The certificate of {place} is not trusted',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'Check whether {issuer} is your own authority: if so, declare it (tls.ca). If not, the server lacks an intermediate certificate or uses a self-signed one.',
+  variants: {
+    'every-node': { symptom: null },
+    balancer: { layer: 'balancer', symptom: null },
+    'several-places': { layer: 'network', symptom: null },
+    defect: { firstCheck: REISSUE_CHECK },
+    'every-node-defect': { symptom: null, firstCheck: REISSUE_CHECK },
+    'balancer-defect': { layer: 'balancer', symptom: null, firstCheck: REISSUE_CHECK },
+    'several-places-defect': { layer: 'network', symptom: null, firstCheck: REISSUE_CHECK },
+    'no-issuer': {
+      title: 'Missing intermediate certificate or unknown CA at {place}',
+      firstCheck:
+        'The server sends its certificate without that of {issuer} (`openssl s_client -showcerts`). If that is an intermediate, serve the full chain. If it is your own root, declare it (tls.ca).',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const certificateWrongName = {
+  id: 'certificate-wrong-name',
+  title: 'The certificate of {place} does not match its host name',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    'Compare the names in the certificate with the address of {places} in the cluster file; declare another name as tls.serverName.',
+  variants: {
+    'every-node': { symptom: null },
+    balancer: { layer: 'balancer', symptom: null },
+    'several-places': { layer: 'network', symptom: null },
+  },
+} as const satisfies FindingDefinition;
+
+export const tlsDiffers = {
+  id: 'tls-differs',
+  title: '{suspect} offers {version}, other nodes {majority}',
+  severity: 'warning',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Compare the TLS settings in front of this node (versions, a listener without TLS) with those of the others.',
+  detect: {
+    component: 'node',
+    codes: ['tls-differs'],
+    where: (testCase) => !flag(testCase, 'tie'),
+    facts: ({ failures }) => [fact`${nodeNames(failures)} offers ${listed(failures, 'value')}`],
+    next: inspectCertificate,
+  },
+  values: { version: fromFailures('value'), majority: fromFailures('majority'), offers: (match) => offeredVersions(match).join(', ') },
+  variants: {
+    'no-majority': {
+      title: 'TLS differs: {offers}',
+      detect: {
+        component: 'node',
+        codes: ['tls-differs'],
+        where: (testCase) => flag(testCase, 'tie'),
+        combine: true,
+        attribution: 'ambiguous',
+        facts: offeredVersions,
+        next: inspectCertificate,
+      },
+    },
+  },
+} as const satisfies FindingDefinition;

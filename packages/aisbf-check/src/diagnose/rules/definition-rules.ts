@@ -1,0 +1,55 @@
+import { mapValues, pickBy } from 'es-toolkit';
+import { didNotPass, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { reasonsOf } from '../describe/fact-text.js';
+import { everything } from '../facts/suspects.js';
+import { type CatalogueEntry, catalogue } from '../findings/catalogue.js';
+import { detectionsOf, type Explanation, type Match } from '../findings/definition.js';
+import { makeClaim } from '../make-claim.js';
+import type { Claim, Rule } from '../rule.js';
+import { findMatches } from './matches.js';
+
+/** Stands in a title for a value that the record lacks. */
+const UNKNOWN_VALUE = '?';
+
+function claimFor(definition: CatalogueEntry, match: Match, variants: readonly string[], explanation: Explanation): Claim {
+  const { id } = definition;
+  const [refinement] = Object.entries(definition.variants ?? {}).find(([, variant]) => variant.refinesWhen?.(match)) ?? [];
+  const values = mapValues(definition.values ?? {}, (compute) => compute(match) || UNKNOWN_VALUE);
+  const suspects = explanation.suspects?.(match) ?? match.suspects;
+  const facts = explanation.facts?.(match) ?? reasonsOf(match.failures);
+  const effects = explanation.explains?.(match) ?? [];
+  const claim = makeClaim(id, {
+    finding: { id, variants: [...variants, refinement], values },
+    suspects,
+    facts: unique(facts.filter((line) => line !== undefined)),
+    next: explanation.next?.(match),
+    explains: [...match.failures, ...effects.filter(didNotPass)],
+    attribution: explanation.attribution ?? (suspects.includes(everything) ? 'everything' : 'attributed'),
+    rivals: explanation.rivals?.(match) ?? [],
+    comparedWith: explanation.comparedWith ?? 'same-questions',
+  });
+  return { ...claim, restsOn: match.failures.map((testCase) => testCase.id) };
+}
+
+function claimsOfFinding(view: RunView, definition: CatalogueEntry): readonly Claim[] {
+  const { detect, title, variants = {} } = definition;
+  if (detect === undefined) return [];
+  return findMatches(view, detect, title).map((match) => {
+    const chosen = pickBy(variants, (variant) => variant.when?.(match) === true);
+    return claimFor(definition, match, Object.keys(chosen), Object.assign({}, detect, ...Object.values(chosen)));
+  });
+}
+
+const claimsOfVariants = (view: RunView, definition: CatalogueEntry): readonly Claim[] =>
+  Object.entries(definition.variants ?? {}).flatMap(([name, { detect, title = definition.title }]) =>
+    detect === undefined ? [] : findMatches(view, detect, title).map((match) => claimFor(definition, match, [name], detect)),
+  );
+
+/** One rule for each finding whose definition says when it applies. */
+export const definitionRules: readonly Rule[] = catalogue
+  .filter((definition) => detectionsOf(definition).length > 0)
+  .map((definition) => ({
+    id: definition.id,
+    propose: (view) => [...claimsOfFinding(view, definition), ...claimsOfVariants(view, definition)],
+  }));
