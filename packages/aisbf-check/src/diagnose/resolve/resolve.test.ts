@@ -5,7 +5,6 @@ import { healthy, stored } from '../../../testing/stored/records.js';
 import { withResults } from '../../../testing/stored/with-results.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Rule } from '../rule.js';
-import { provider } from '../rules/provider.js';
 import { allRules } from '../rules/registry.js';
 import { chooseCauses } from './choose.js';
 import { replaceWithCommonCause } from './one-cause.js';
@@ -37,12 +36,23 @@ const proofs: readonly Proof[] = [
   {
     step: detachUnrelatedCooldowns,
     run: () =>
-      withResults(viewOf('node-disabled-provider@aisbf-1-alpha'), [failing({ check: 'node-models', node: 'lokiguha' }, 'too-long')]),
-    expected: ['responses-without-end', 'node-disabled-provider'],
+      withResults(viewOf('node-disabled-provider@aisbf-1-alpha'), [
+        failing({ check: 'database-state', part: 'locks' }, 'table-unreadable'),
+      ]),
+    expected: ['database-table-unusable', 'node-disabled-provider'],
   },
-  { step: chooseCauses, run: () => viewOf('balancer-ejects-every-node'), expected: ['balancer-fails'] },
-  { step: mergeBySource, run: () => viewOf('MERGE'), expected: ['MERGE'] },
-  { step: replaceWithCommonCause, run: () => viewOf('node-down@aisbf-2'), rules: [provider], expected: ['failures-correlate-with-node'] },
+  { step: chooseCauses, run: () => viewOf('balancer-cuts-streams'), expected: ['balancer-cuts-streams'] },
+  // This step names a fault that no rule knows, so its proof runs without rules.
+  { step: mergeBySource, run: () => viewOf('node-flaps@aisbf-3'), rules: [], expected: ['requests-fail'] },
+  {
+    step: replaceWithCommonCause,
+    run: () =>
+      withResults(diagnosed(healthy()).view, [
+        failing({ node: 'aisbf-3', check: 'route-matrix', route: ['direct-alpha', 'direct-beta'] }, 'upstream-failed'),
+        failing({ node: 'aisbf-3', check: 'auth-matrix' }, 'unexpected-content'),
+      ]),
+    expected: ['failures-correlate-with-node'],
+  },
 ];
 
 it('every step of the resolver has a proof', () => {

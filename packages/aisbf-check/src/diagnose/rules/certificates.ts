@@ -53,7 +53,7 @@ const kinds: readonly Kind[] = [
   {
     code: 'certificate-untrusted',
     sameCause: (testCase) => JSON.stringify([text(testCase, 'problem'), text(testCase, 'issuer')]),
-    finding(variant, { place }, testCase) {
+    finding(variant, { place }, testCase): NamedFinding {
       const problem = text(testCase, 'problem') ?? '';
       // A code is about the authority. OpenSSL's own words are about the certificate itself, which no tls.ca repairs.
       if (problem.includes(' '))
