@@ -11,11 +11,13 @@ const SECTIONS = ['entry', 'mysql', 'redis'] as const;
 
 /** Where the addresses are set that findings ask to check. Findings hold no line: they are judged from a record, which outlives edits of the file. */
 export async function addressLines(
-  findings: readonly Pick<Finding, 'firstCheck' | 'waived'>[],
+  findings: readonly Pick<Finding, 'firstCheck' | 'likely' | 'waived'>[],
   cluster: Cluster,
   { env, cwd }: Pick<Io, 'env' | 'cwd'>,
 ): Promise<readonly string[]> {
-  const advice = findings.flatMap(({ firstCheck, waived }) => (waived === null ? [firstCheck] : [])).join('\n');
+  const advice = findings
+    .flatMap(({ firstCheck, likely = [], waived }) => (waived === null ? [firstCheck, ...likely.map(({ check }) => check)] : []))
+    .join('\n');
   const named = SECTIONS.filter((section) => cluster[section] !== undefined && advice.includes(`${section}.url`));
   if (named.length === 0) return [];
   try {

@@ -57,9 +57,16 @@ export interface ClusterChange {
   readonly seen: string;
 }
 
+/** A cause that would give what the run saw, and that the run could neither prove nor rule out. */
+export interface LikelyCause {
+  readonly cause: string;
+  /** The command or log line that tells it from the other causes. */
+  readonly check: string;
+}
+
 export interface Finding {
   readonly id: string;
-  /** The cause in one sentence, naming the suspect. */
+  /** What the run saw, in one sentence that names the suspect. It states a cause only if the run proved it. */
   readonly title: string;
   readonly severity: Severity;
   readonly symptom: Symptom | null;
@@ -71,6 +78,8 @@ export interface Finding {
   /** Which requests of the suspects fail or come late. Absent: the finding is about a setting or content, or too few requests show it. */
   readonly pattern?: PatternName;
   readonly evidence: Evidence;
+  /** Up to three causes, the most likely first. It is left out if the title states the cause. */
+  readonly likely?: readonly LikelyCause[];
   readonly firstCheck: string;
   /** The command to run next. */
   readonly next: string;

@@ -34,7 +34,7 @@ const change = z.looseObject({
 
 const finding = z.looseObject({
   id: z.string(),
-  title: z.string().describe('The cause in one sentence.'),
+  title: z.string().describe('What the run saw, in one sentence. It states a cause only if the run proved it.'),
   severity: z.enum(['critical', 'error', 'warning']),
   symptom: z
     .enum(['every-other-request-fails', 'change-not-visible', 'stale-or-cross-environment-cache', 'token-works-here-not-there'])
@@ -45,6 +45,10 @@ const finding = z.looseObject({
   about: z.string().exactOptional().describe('Of a finding without suspects: what tells it from others with its id, as a waiver.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or come late.'),
   evidence: z.looseObject({ inside: failedOf, outside: failedOf, facts: z.array(z.string()) }),
+  likely: z
+    .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that tells it from the others.') }))
+    .exactOptional()
+    .describe('Up to three causes that the run could not tell apart, the most likely first.'),
   firstCheck: z.string(),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),

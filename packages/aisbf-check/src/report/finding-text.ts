@@ -36,6 +36,10 @@ export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): 
   return [...shown.map((name) => oneLine(name)), ...(shown.length === specs.length ? [] : [`and ${specs.length - shown.length} more`])];
 }
 
+/** `1. The path of its endpoint is wrong: compare it with ...`, one line for each likely cause. */
+export const likelyLines = ({ likely = [] }: Pick<Finding, 'likely'>): readonly string[] =>
+  likely.map(({ cause, check }, index) => `${index + 1}. ${cause}: ${check}`);
+
 function untilWords({ expires, daysLeft }: Waived): string {
   if (daysLeft === undefined) return `until ${expires}`;
   return daysLeft === 0 ? `until ${expires}, expires today` : `until ${expires}, ${plural(daysLeft, 'day')} left`;
@@ -64,7 +68,7 @@ export interface FindingTextOptions {
   readonly brief?: boolean;
 }
 
-/** One finding: the cause in one sentence, then counts, facts, first check and the commands to run next. */
+/** One finding: its title, then counts, facts, likely causes, the first check and the commands to run next. */
 export function renderFinding(finding: Finding, { style, width, record, brief = false }: FindingTextOptions): string {
   const add = (label: string, text: string) => field(label, text, style, width);
   const lines = [findingHeadline(finding, style, width)];
@@ -78,6 +82,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   if (!brief && finding.layer !== null) lines.push(add('layer', finding.layer));
   if (finding.fix !== null) lines.push(add('fix', FIX_WORDS[finding.fix]));
   if (alternativeWords(finding) !== '') lines.push(add('alternative', alternativeWords(finding)));
+  for (const [at, text] of (brief ? [] : likelyLines(finding)).entries()) lines.push(add(at === 0 ? 'likely' : '', text));
   lines.push(add('first check', finding.firstCheck));
   // A command is copied whole, so it is never broken.
   lines.push(`  ${style.dim('next'.padEnd(LABEL))}${style.cyan(finding.next)}`);

@@ -6,7 +6,7 @@ import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupsOf } from './failing-cases.js';
-import { evidenceLines, explainedSpecLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand } from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
@@ -39,6 +39,7 @@ function renderFinding(finding: Finding, record: string | null): string {
     ['layer', layer ?? ''],
     ['fix', fix === null ? '' : FIX_WORDS[fix]],
     ['alternative', markdownText(alternativeWords(finding))],
+    ['likely', likelyLines(finding).map(markdownText).join('<br>')],
     ['first check', markdownText(firstCheck)],
     ['explain', `\`aisbf-check explain ${id}\``],
     ['reproduce', reproduce === undefined ? '' : `\`${reproduce}\``],

@@ -39,6 +39,7 @@ export function renderShort(view: RunView, document: Document): string {
             .map((line, nth) => (nth === 0 ? `evidence: ${line}` : line)),
           ...(first.specs === undefined ? [] : [`specs: ${explainedSpecLines(first).join('; ')}`]),
           ...(first.changes === undefined ? [] : [`changed: ${changeLines(first.changes).join('; ')}`]),
+          ...(first.likely === undefined ? [] : [`likely: ${first.likely.map(({ cause }) => cause).join('; ')}`]),
           `first check: ${first.firstCheck}`,
           `next: ${first.next}`,
         ];

@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
-import { evidenceLines, explainedSpecLines, reproduceCommand, waivedWords } from '../finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyLines, reproduceCommand, waivedWords } from '../finding-text.js';
 import { alternativeWords, FIX_WORDS, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
@@ -19,6 +19,7 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
     layer === null ? undefined : ['layer', layer],
     fix === null ? undefined : ['fix', FIX_WORDS[fix]],
     alternativeWords(finding) === '' ? undefined : ['alternative', alternativeWords(finding)],
+    finding.likely && ['likely', html`${likelyLines(finding).map((line) => html`<p>${line}</p>`)}`],
     ['first check', firstCheck],
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
