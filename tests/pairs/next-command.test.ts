@@ -33,12 +33,14 @@ const SIGNS = /\[DONE\]|^x-aisbf-upstream: \S+|^✗ \S+|^(?:PONG|role:|maxmemory
 /** Their commands show the fault by the timing of their output, or show its cause instead. */
 const NOT_IN_TEXT = ['balancer-buffers-streams', 'node-buffers-streams', 'cache-responds-late', 'cache-loses-keys'];
 
+/** These commands leave the comparison to their reader, or show the page of a check. They must still run. */
+const FOR_THE_READER = /^aisbf-check explain |; # (look|compare|the seconds|with the options) /;
+
 const distinct = (words: readonly string[]): readonly string[] => [...new Set(words)].sort();
 
-async function run(command: string, { id }: Finding, lab: Lab, cwd: string): Promise<Seen> {
+async function run(command: string, lab: Lab, cwd: string): Promise<Seen> {
   const env = { ...lab.env, NO_COLOR: '1', PATH: `${programs}${delimiter}${process.env['PATH']}` };
   const { stdout, exitCode } = await execa('sh', ['-c', command], { cwd, env, reject: false, timeout: 120_000 });
-  if (command.startsWith('aisbf-check diagnose')) return { exitCode: 0, statuses: [], signs: stdout.includes(`explain ${id}`) ? [id] : [] };
   const codes = [...stdout.matchAll(/(?:HTTP\/\S+ |^)(\d{3})\b/gm)].map(([, code = '']) => (code === '000' ? 'no response' : code));
   return {
     exitCode,
@@ -50,12 +52,12 @@ async function run(command: string, { id }: Finding, lab: Lab, cwd: string): Pro
 /** Runs the command as it is printed, and on the healthy node that its comment names. Both must do what the comment says. */
 async function runWithFault(finding: Finding, lab: Lab, folder: string): Promise<Seen> {
   const { next } = finding;
-  const seen = await run(next, finding, lab, folder);
+  const seen = await run(next, lab, folder);
   const [, here, there, node] = /; # (\d+|no response) here[^,]*(?:, (\d+) on (\S+))?$/.exec(next) ?? [];
   if (here !== undefined) expect(seen.statuses, next).toContain(here);
   const healthy = lab.nodes.find(({ spec }) => spec.id === node);
   if (healthy !== undefined) {
-    const control = await run(next.replace(/https?:\/\/[^/]+/, healthy.url), finding, lab, folder);
+    const control = await run(next.replace(/https?:\/\/[^/]+/, healthy.url), lab, folder);
     expect(control.statuses, next).toEqual([there]);
   }
   return seen;
@@ -89,8 +91,12 @@ describe(`the next command prints something else with the fault than without it 
       const isOfFile = (await readFile(join(folder, 'cluster.yaml'), 'utf8')) !== lab.clusterFile;
       await writeFile(join(folder, 'cluster.yaml'), lab.clusterFile);
       for (const [finding, seen] of faulty) {
+        if (FOR_THE_READER.test(finding.next)) {
+          expect(seen.exitCode, finding.next).not.toBe(127);
+          continue;
+        }
         if (NOT_IN_TEXT.includes(finding.id) || (isOfFile && finding.next.includes('; # '))) continue;
-        expect(await run(finding.next, finding, lab, folder), `${finding.id}: ${finding.next}`).not.toEqual(seen);
+        expect(await run(finding.next, lab, folder), `${finding.id}: ${finding.next}`).not.toEqual(seen);
       }
     });
   }

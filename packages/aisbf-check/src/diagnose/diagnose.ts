@@ -1,13 +1,14 @@
-import { isEqual, memoize, once, partition } from 'es-toolkit';
+import { isEqual, once, partition } from 'es-toolkit';
 import { casesNamed, didNotPass, unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
 import { gapsIn, isNarrowed } from '../record/gaps.js';
+import { decisiveRequest } from './describe/decisive-request.js';
 import { evidenceOf } from './describe/evidence.js';
 import { failedRequest } from './describe/failed-request.js';
-import { diagnoseAgain, type Selection } from './describe/follow-up.js';
+import { observedSymptom } from './describe/observed-symptom.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
@@ -33,19 +34,18 @@ import { attachSpecsToClaims } from './specs/known-causes.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 
-function findingOf(view: RunView, claim: Claim, narrowed: (selection: Selection) => Claims): Finding {
+function findingOf(view: RunView, claim: Claim): Finding {
   const { facts: _facts, ...finding } = claim.finding;
-  const checks = unique(casesNamed(view, claim.explains).map((testCase) => testCase.cell.check));
-  const claimsWith = (selection: Selection) => (isAttributed(claim) ? narrowed(selection).all() : narrowed(selection).byRules);
-  const next = once(() => finding.next ?? failedRequest(view, claim) ?? diagnoseAgain(view, selectionFor(view, claim, claimsWith)));
+  const next = once(() => finding.next ?? failedRequest(view, claim) ?? decisiveRequest(view, claim));
   return {
     ...finding,
-    // Looked for when somebody reads it: that takes a third of a diagnosis, and many only compare findings.
+    symptom: observedSymptom(view, claim),
+    // Many callers only compare findings, so the command is built when it is first read.
     get next() {
       return next();
     },
     evidence: evidenceOf(view, claim),
-    checks,
+    checks: unique(casesNamed(view, claim.explains).map((testCase) => testCase.cell.check)),
     waived: null,
   };
 }
@@ -127,14 +127,10 @@ export function diagnoseFully(
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
   const builtIn = withoutSpecs(view);
-  // Several findings may try the same selection.
-  const narrowed = memoize((selection: Selection) => claimsIn(narrowedTo(view, selection), rules), {
-    getCacheKey: (one) => JSON.stringify(one),
-  });
   const findings = applyWaivers(
     view.ctx.cluster,
     [
-      ...claims.map((claim) => findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, claim)), narrowed)),
+      ...claims.map((claim) => findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, claim)))),
       ...coverageFindingsOf(view),
     ],
     now,

@@ -6,10 +6,8 @@ import { healthy } from '../../testing/stored/records.js';
 import { ofEdits, scenarios } from '../../testing/stored/scenarios/all.js';
 import { lost } from '../../testing/stored/scenarios/parts.js';
 import { diagnosedWith } from '../../testing/stored/scenarios/scenario.js';
-import { across, findingsOf, narrowed, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
-import { withResults } from '../../testing/stored/with-results.js';
+import { across, findingsOf, reversed, underOtherNames, withOtherNames } from '../../testing/stored/scenarios/views.js';
 import { failed } from '../judge/result-queries.js';
-import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
 import { catalogue } from './findings/catalogue.js';
 import { definitionRules } from './rules/definition-rules.js';
@@ -43,7 +41,7 @@ describe.each(scenarios)('$title', (scenario) => {
     if (attribution !== undefined) expect(finding?.attribution).toBe(attribution);
     expect(finding?.title.length, finding?.title).toBeLessThanOrEqual(70);
     expect(`${finding?.title} ${finding?.firstCheck}`).not.toMatch(/[{}*]/);
-    expect(finding?.next).not.toBe('');
+    expect(finding?.next).toMatch(/^(?!aisbf-check diagnose(?! --spec))\S/);
     expect(finding?.evidence.facts.length).toBeGreaterThan(0);
   });
 
@@ -73,15 +71,6 @@ describe.each(scenarios)('$title', (scenario) => {
     expect(inside.failed).toBeLessThanOrEqual(inside.of);
   });
 
-  it('is found again by a next command that diagnoses again', () => {
-    const { view, findings } = run();
-    for (const { id, next } of findings.filter((one) => one.next.startsWith('aisbf-check diagnose')))
-      expect(
-        findingsOf(narrowed(view, next)).map((finding) => finding.id),
-        next,
-      ).toContain(id);
-  });
-
   it('is found from two places as from one', () => {
     const { view } = run();
     expect(named(across({ home: view, office: view }))).toEqual([says]);
@@ -103,21 +92,6 @@ it('the edited scenarios give the findings of their snapshot', async () => {
     return `#= ${title}\n${lines.join('\n')}\n`;
   });
   await expect(sections.join('\n')).toMatchFileSnapshot('../../testing/stored/scenarios/findings.txt');
-});
-
-it('the run that follows reads the same file and is allowed what this one was: without completions it would show nothing', () => {
-  const failing = withResults(diagnosed(healthy()).view, [
-    { where: ({ check, node }) => check === 'route-matrix' && node === 'aisbf-1', code: 'internal-error', evidence: [] },
-  ]);
-  const nextWith = (allow: readonly Allowance[], file?: string) => {
-    const cluster = { ...failing.ctx.cluster, allow, ...(file === undefined ? {} : { file }) };
-    return findingsOf({ ...failing, ctx: { ...failing.ctx, cluster } }).map(({ next }) => next);
-  };
-  expect(nextWith(['spends'])).toEqual(['aisbf-check diagnose --check route-matrix,node-health --allow spends --all']);
-  expect(nextWith([])).toEqual(['aisbf-check diagnose --check route-matrix,node-health --all']);
-  expect(nextWith([], 'shop prod.yaml')).toEqual([
-    "aisbf-check diagnose --check route-matrix,node-health --all --cluster 'shop prod.yaml'",
-  ]);
 });
 
 it('a node whose name leads to no address is looked up, not asked', () => {

@@ -1,35 +1,10 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { curlOf } from '../diagnose/describe/curl.js';
+import { redisCommandOf, statementOf } from '../diagnose/describe/store-commands.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
-import type { HttpRequest, ProbeRequest, RedisRequest, SqlRequest, SqlValue, TlsRequest } from '../model/probe-request.js';
-import { shellQuote, shellRedisUrl } from '../model/shell-quote.js';
+import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { handshakeOf } from './handshake.js';
 import { isSpecCase } from './specs/spec-cases.js';
-
-function sqlLiteral(value: SqlValue): string {
-  if (value === null) return 'NULL';
-  if (typeof value === 'number') return String(value);
-  if (typeof value === 'string') return `'${value.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
-  return 'tokenOf' in value ? `<token of ${value.tokenOf}>` : `<temporary token ${value.ephemeral}>`;
-}
-
-function sqlOf({ sql, params }: SqlRequest): string {
-  const values = params.values();
-  const text = sql.replaceAll('?', () => {
-    const next = values.next();
-    return next.done === true ? '?' : sqlLiteral(next.value);
-  });
-  return `in MySQL: ${text.replace(/\s+/g, ' ').trim()}`;
-}
-
-function redisCli({ op }: RedisRequest, cluster: Cluster): string | undefined {
-  if (cluster.redis === undefined) return undefined;
-  const cli = `redis-cli -u "${shellRedisUrl(cluster.redis)}"`;
-  if (op.name === 'idle') return `${cli} OBJECT IDLETIME ${shellQuote(op.key)}`;
-  if (op.name === 'ttl') return `${cli} TTL ${shellQuote(op.key)}`;
-  if (op.name === 'scan') return `${cli} --scan --pattern ${shellQuote(op.pattern)}`;
-  return `${cli} --scan | cut -d: -f1,2 | sort | uniq -c`;
-}
 
 /** Each vantage point has its own addresses. */
 const clusterOf = ({ cell }: JudgedCase, view: RunView): Cluster =>
@@ -41,9 +16,9 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
     case 'http':
       return curlOf(request, cluster);
     case 'sql':
-      return sqlOf(request);
+      return `in MySQL: ${statementOf(request)}`;
     case 'redis':
-      return redisCli(request, cluster);
+      return redisCommandOf(request, cluster);
     case 'tls':
       return handshakeOf(request, cluster);
     case 'bracket': {

@@ -1,6 +1,6 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 import { throughBalancer } from './observe/through-balancer.js';
 
 /**
@@ -28,5 +28,5 @@ export const balancerEjectsEveryNode = defineFault({
       seen: `nodes return ${direct.join(', ')} directly; ${failed} of ${statuses.length} requests through the balancer get 503`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 
 const TIMEOUT_MS = 1000;
@@ -22,5 +22,5 @@ export const balancerHangs = defineFault({
       seen: `through it GET / gets ${through?.status ?? 'no response'}, directly ${direct.map((reply) => reply?.status ?? 'none').join(', ')}`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
 });

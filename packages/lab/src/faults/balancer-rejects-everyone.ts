@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { putBeforeBalancer, takeFromBalancer } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 
 /** In front of the balancer, somebody who wants a login of his own. */
 export const balancerRejectsEveryone = defineFault({
@@ -16,5 +16,5 @@ export const balancerRejectsEveryone = defineFault({
     const through = edge === undefined ? past : (await send(`${edge.url}/`)).status;
     return { inForce: through === 401 && past === 200, seen: `GET / gets ${through} there, and ${past} past that proxy` };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
 });

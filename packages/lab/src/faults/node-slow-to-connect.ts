@@ -1,6 +1,6 @@
 import { defineFault } from './define-fault.js';
 import { putBeforeNode, takeFromNode } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 import { rootMs } from './observe/reply.js';
 
 /** The first response on each connection is late, as where a server looks up the names of its clients. */
@@ -20,5 +20,5 @@ export const nodeSlowToConnect = defineFault({
     const [far, near] = [await rootMs(url), await rootMs(`http://${own.host}:${own.port}`)];
     return { inForce: far - near >= 0.5 * drawn('ms'), seen: `GET / takes ${far} ms on the clients' port and ${near} ms on its own` };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

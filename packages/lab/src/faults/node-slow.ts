@@ -1,5 +1,5 @@
 import { defineFault } from './define-fault.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 import { slowMs } from './slowness.js';
 
@@ -39,5 +39,5 @@ export const nodeSlow = defineFault({
       seen: `GET / takes ${inWords(near)} on its own port and ${inWords(far)} on the clients' port`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

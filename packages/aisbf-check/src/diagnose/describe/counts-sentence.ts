@@ -10,6 +10,8 @@ export interface Counted {
   readonly which?: string;
   /** The suspects have no other tests that these words describe. */
   readonly isAll?: boolean;
+  /** True if the tests without the suspects differ from the failed ones in more than the suspects. */
+  readonly differsOtherwise?: boolean;
 }
 
 /** What stands before the name of a suspect, and what it is compared with. */
@@ -43,7 +45,7 @@ const fail = (count: number): string => (count === 1 ? 'fails' : 'fail');
 
 /** `all 5 requests that need the user database fail on aisbf-3; the same 10 succeed on the other nodes`. */
 export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
-  const { noun, which = '', isAll = false } = counted;
+  const { noun, which = '', isAll = false, differsOtherwise = false } = counted;
   const contrasts = contrastsOf(suspects);
   const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${isAll && inside.of > 2 ? 'all ' : ''}${inside.of}`;
   const words = [count, inside.of === 1 ? noun : `${noun}s`, which, fail(inside.failed), whereOf(suspects)];
@@ -52,7 +54,7 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   const elsewhere = (contrasts.length === 1 ? contrasts[0]?.[1] : undefined) ?? 'elsewhere';
   if (outside.failed > 0) return `${here}; ${outside.failed} of ${outside.of} ${fail(outside.failed)} ${elsewhere}`;
   // Another route or provider takes another request.
-  if (suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
+  if (differsOtherwise || suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
     return `${here}; none of ${outside.of} fails ${elsewhere}`;
   return `${here}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
 }

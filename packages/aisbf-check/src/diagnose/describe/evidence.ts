@@ -1,6 +1,6 @@
-import { casesNamed, failed, groupedBy, judged } from '../../judge/result-queries.js';
+import { casesNamed, failed, groupedBy, isUser, judged } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { Evidence } from '../../model/finding.js';
+import type { Evidence, Suspect } from '../../model/finding.js';
 import { oncePer } from '../../model/once.js';
 import { canTell, fieldsWithout, type NameField, nameBy, takesPart } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
@@ -22,6 +22,19 @@ const judgedBy = oncePer((view: RunView) => {
   };
 });
 
+/** Whether each control differs from some failure in the suspects alone. A global token and a user's token call different paths. */
+function areEqualButForSuspects(
+  view: RunView,
+  failures: readonly JudgedCase[],
+  controls: readonly JudgedCase[],
+  suspects: readonly Suspect[],
+): boolean {
+  const fields = fieldsWithout(suspects);
+  const requestOf = ({ cell }: JudgedCase): string => `${nameBy(fields, cell)} ${isUser(view, cell.identity)}`;
+  const failedRequests = new Set(failures.map(requestOf));
+  return controls.every((control) => failedRequests.has(requestOf(control)));
+}
+
 /**
  * Counts over test cases that can be compared: the explained failures, and every judged test case that differs from one of them in the suspects'
  * own factors only; of a claim that compares with `same-checks`, every judged test case of their checks. Inside are those that all suspects
@@ -38,10 +51,12 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => canTell(testCase, culprits));
   const counted = population.filter((testCase) => takesPart(testCase, culprits));
   const inside = tally(counted);
-  const outside = tally(population.filter((testCase) => !takesPart(testCase, culprits)));
+  const controls = population.filter((testCase) => !takesPart(testCase, culprits));
+  const outside = tally(controls);
   // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
   const isOutvoting = inside.failed === 0 && outside.failed > 0;
   if (culprits.length === 0 || inside.of === 0 || isOutvoting) return { inside, outside, facts };
-  const counts = countsSentence({ inside, outside }, culprits, countedTests(view, counted, finding));
+  const differsOtherwise = !areEqualButForSuspects(view, counted.filter(failed), controls, culprits);
+  const counts = countsSentence({ inside, outside }, culprits, { ...countedTests(view, counted, finding), differsOtherwise });
   return { inside, outside, facts: [counts, ...facts] };
 }

@@ -1,14 +1,11 @@
 import { nodesOf } from '../../judge/result-queries.js';
-import { diagnoseAgain, doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follow-up.js';
+import { doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follow-up.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './definition.js';
 
 /** Commands that several definitions name under `next`. */
 
 export const runDoctor = ({ view }: Match): string => doctorAgain(view);
-
-/** Use this for a result that is based on the requests of other checks. */
-export const repeatWholeRun = ({ view }: Match): string => diagnoseAgain(view, {});
 
 export const requestHealth = ({ view, nodes }: Match): string => probeHealth(view, nodes[0] ?? nodesOf(view)[0] ?? '');
 

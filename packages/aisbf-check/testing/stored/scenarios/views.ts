@@ -1,26 +1,14 @@
-import { parseArgs } from 'node:util';
 import { cloneDeepWith } from 'es-toolkit';
 import { diagnose } from '../../../src/diagnose/diagnose.js';
 import { seenOf } from '../../../src/judge/judge.js';
 import { mergedView } from '../../../src/judge/merged-view.js';
-import type { JudgedCase, RunView } from '../../../src/judge/run-view.js';
+import type { RunView } from '../../../src/judge/run-view.js';
 import type { Finding } from '../../../src/model/finding.js';
 import { Secret } from '../../../src/model/secret.js';
 import { mergeRecords } from '../../../src/record/merge-records.js';
 
 /** On the day of its record. */
 export const findingsOf = (view: RunView): readonly Finding[] => diagnose(view, new Date(view.record.started.at));
-
-/** What a run of that command would judge. */
-export function narrowed(view: RunView, command: string): RunView {
-  const options = { check: { type: 'string' }, node: { type: 'string' }, identity: { type: 'string' } } as const;
-  const { values } = parseArgs({ args: command.split(' ').slice(2), options, strict: false });
-  const fits = (wanted: unknown, own: string | undefined): boolean =>
-    wanted === undefined || own === undefined || String(wanted).replaceAll("'", '').split(',').includes(own);
-  const isLeft = ({ cell }: JudgedCase): boolean =>
-    fits(values.check, cell.check) && fits(values.node, cell.node) && fits(values.identity, cell.identity);
-  return { ...view, cells: view.cells.filter(isLeft) };
-}
 
 const seenFrom = (vantage: string, view: RunView): RunView => ({
   ...view,

@@ -9,7 +9,6 @@ import { nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
-import { repeatWholeRun } from '../next-commands.js';
 
 export const databaseTableUnusable = {
   id: 'database-table-unusable',
@@ -43,7 +42,7 @@ export const databaseTableUnusable = {
       title: 'Completed chats leave no usage rows in MySQL',
       firstCheck:
         "Search a node's log for failed inserts into {tables}. Then run `SHOW TABLE STATUS`: is the table full, or its AUTO_INCREMENT at the limit?",
-      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode'), next: repeatWholeRun },
+      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode') },
     },
   },
 } as const satisfies FindingDefinition;
@@ -61,7 +60,6 @@ export const nodeLosesUsageRows = {
     codes: ['usage-lost'],
     where: (testCase) => hasData(testCase, 'faultyNode'),
     suspects: faultyNode,
-    next: repeatWholeRun,
   },
   values: { tables: fromFailures('tables') },
 } as const satisfies FindingDefinition;

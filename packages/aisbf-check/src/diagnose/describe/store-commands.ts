@@ -1,0 +1,29 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { RedisRequest, SqlRequest, SqlValue } from '../../model/probe-request.js';
+import { shellQuote, shellRedisUrl } from '../../model/shell-quote.js';
+
+function sqlLiteral(value: SqlValue): string {
+  if (value === null) return 'NULL';
+  if (typeof value === 'number') return String(value);
+  if (typeof value === 'string') return `'${value.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
+  return 'tokenOf' in value ? `<token of ${value.tokenOf}>` : `<temporary token ${value.ephemeral}>`;
+}
+
+/** Returns a statement on one line, with its parameters filled in. A token is replaced with a placeholder. */
+export function statementOf({ sql, params }: SqlRequest): string {
+  const values = params.values();
+  const text = sql.replaceAll('?', () => {
+    const next = values.next();
+    return next.done === true ? '?' : sqlLiteral(next.value);
+  });
+  return text.replace(/\s+/g, ' ').trim();
+}
+
+export function redisCommandOf({ op }: RedisRequest, cluster: Cluster): string | undefined {
+  if (cluster.redis === undefined) return undefined;
+  const cli = `redis-cli -u "${shellRedisUrl(cluster.redis)}"`;
+  if (op.name === 'idle') return `${cli} OBJECT IDLETIME ${shellQuote(op.key)}`;
+  if (op.name === 'ttl') return `${cli} TTL ${shellQuote(op.key)}`;
+  if (op.name === 'scan') return `${cli} --scan --pattern ${shellQuote(op.pattern)}`;
+  return `${cli} --scan | cut -d: -f1,2 | sort | uniq -c`;
+}
