@@ -15,8 +15,23 @@ function digestOf(caseIds: readonly string[]): string {
  * changed line in a diff.
  */
 export function snapshotOf(finding: Finding, explainedCases: readonly string[]): readonly string[] {
-  const { id, title, severity, layer, symptom, fix, culprits, rivals, attribution, evidence, firstCheck, next, checks, ...others } =
-    finding;
+  const {
+    id,
+    title,
+    severity,
+    layer,
+    symptom,
+    fix,
+    culprits,
+    rivals,
+    attribution,
+    evidence,
+    likely = [],
+    firstCheck,
+    next,
+    checks,
+    ...others
+  } = finding;
   const { inside, outside, facts } = evidence;
   const optional = others.waived === null ? omit(others, ['waived']) : others;
   return [
@@ -25,6 +40,7 @@ export function snapshotOf(finding: Finding, explainedCases: readonly string[]):
     `  ${attribution}: ${[culprits, ...rivals].map(namesOf).join(' or ')}`,
     `  failed: ${inside.failed} of ${inside.of} inside, ${outside.failed} of ${outside.of} outside`,
     ...facts.map((fact) => `  fact: ${fact}`),
+    ...likely.map(({ cause, check }) => `  likely: ${cause}: ${check}`),
     `  first check: ${firstCheck}`,
     `  next: ${next}`,
     ...Object.entries(optional)

@@ -1,3 +1,4 @@
+import { compact } from 'es-toolkit';
 import { type CatalogueEntry, definitionOf } from '../../diagnose/findings/catalogue.js';
 import { formsOf, type Wording } from '../../diagnose/findings/definition.js';
 import type { Symptom } from '../../model/finding.js';
@@ -11,7 +12,7 @@ const withoutPlaceholders = (text: string): string =>
   text.replace(/(?<![$%])\{(\w+)\}/g, (_placeholder, name: string) => WORDS[name] ?? name.toUpperCase());
 
 /** Every value of a field, the usual one first: a variant may have another. */
-const valuesOf = <Field extends keyof Wording>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] => [
+const valuesOf = <Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] => [
   ...new Set([entry[field], ...Object.values<Partial<Wording>>(entry.variants ?? {}).flatMap((variant) => variant[field] ?? [])]),
 ];
 
@@ -26,9 +27,13 @@ function headOf(entry: CatalogueEntry): string {
     `fix: ${valuesOf(entry, 'fix').join(' or ') || 'none'}`,
     `severity: ${entry.severity}`,
   ];
-  return [facts.join(' · '), '## First check', checks.length === 1 ? checks[0] : checks.map((check) => `- ${check}`).join('\n')].join(
-    '\n\n',
-  );
+  const causes = compact(entry.likely ?? []).map(({ cause, check }) => `- ${withoutPlaceholders(`${cause}: ${check}`)}`);
+  return [
+    facts.join(' · '),
+    '## First check',
+    checks.length === 1 ? checks[0] : checks.map((check) => `- ${check}`).join('\n'),
+    ...(causes.length === 0 ? [] : ['## Likely causes', causes.join('\n')]),
+  ].join('\n\n');
 }
 
 /** The page of a finding: what its definition says, then its prose. */

@@ -1,3 +1,4 @@
+import { compact } from 'es-toolkit';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { definitionOf } from '../findings/catalogue.js';
 import { PLACEHOLDER, type Text, type Wording } from '../findings/definition.js';
@@ -5,7 +6,7 @@ import type { MatchedFinding, NamedFinding } from './named-finding.js';
 import { briefly, inFull, suspectNames } from './suspect-names.js';
 
 /** What the catalogue knows of a finding. */
-export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'firstCheck'>;
+export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
 
 type Values = Readonly<Record<string, string | number>>;
 
@@ -24,8 +25,11 @@ export function describeFinding(named: NamedFinding | MatchedFinding, suspects: 
   const chosen = 'variants' in named ? named.variants : [named.variant, named.refinement];
   const variants = chosen.map((name) => definition.variants?.[name ?? '']);
   const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign({}, definition, ...variants);
+  const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;
   const names = suspectNames(suspects);
   const [short, full] = [briefly(names), inFull(names)];
+  const fillInFull = (text: string): string => fill(text, { ...values, suspect: full, suspects: full });
+  const causes = compact(likely ?? []).map(({ cause, check }) => ({ cause: fillInFull(cause), check: fillInFull(check) }));
   return {
     id,
     title: fill(formFor(title, suspects), { ...values, suspect: short, suspects: short }),
@@ -33,6 +37,7 @@ export function describeFinding(named: NamedFinding | MatchedFinding, suspects: 
     symptom,
     layer,
     fix,
-    firstCheck: fill(formFor(firstCheck, suspects), { ...values, suspect: full, suspects: full }),
+    ...(causes.length > 0 && { likely: causes }),
+    firstCheck: fillInFull(formFor(firstCheck, suspects)),
   };
 }

@@ -4,9 +4,12 @@ type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
 
 type PlaceholdersIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | PlaceholdersIn<Rest> : never;
 
-/** The title and the first check that a variant ends up with. */
+type LikelyTextsOf<Wording> = Wording extends { readonly likely: readonly (infer Cause)[] } ? Cause[keyof Cause] : never;
+
+/** The title, the likely causes and the first check that a variant ends up with. */
 type TextsOf<Definition extends KnownDefinition, Variant> =
   | (Variant extends { readonly title: infer Title } ? Title : Definition['title'])
+  | LikelyTextsOf<Variant extends { readonly title: unknown } | { readonly likely: unknown } ? Variant : Definition>
   | (Variant extends { readonly firstCheck: infer FirstCheck } ? FirstCheck : Definition['firstCheck']);
 
 type ValuesFor<Texts, Names extends string = Exclude<PlaceholdersIn<FormsOf<Texts>>, 'suspect' | 'suspects'>> = [Names] extends [never]

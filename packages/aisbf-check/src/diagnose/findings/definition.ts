@@ -14,6 +14,12 @@ export const formsOf = (text: Text): readonly string[] => (typeof text === 'stri
 
 export const PLACEHOLDER = /\{(\w+)\}/g;
 
+/** A cause that gives the observation of a title, and the command or log line that tells it from the others. */
+export interface PossibleCause {
+  readonly cause: string;
+  readonly check: string;
+}
+
 /** How a finding is stated and classified. */
 export interface Wording {
   readonly title: Text;
@@ -23,6 +29,8 @@ export interface Wording {
   readonly symptom: Symptom | null;
   readonly fix: Fix | null;
   readonly firstCheck: Text;
+  /** Two or three causes, the most likely first, if the title states none. A variant with a title of its own does not inherit them. */
+  readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];
 }
 
 /** The kinds of component by which failures can be grouped. */
