@@ -246,7 +246,7 @@ function writeLicenses(name, modules) {
     const { name, version, license } = JSON.parse(readFileSync(join(from, 'package.json'), 'utf8'));
     const file = readdirSync(from).find((entry) => /^licen[cs]e/i.test(entry));
     const text = file === undefined ? 'It brings no text of its licence.' : readFileSync(join(from, file), 'utf8').trim();
-    return `${name} ${version} (${license})\n\n${text}\n`;
+    return `${name} ${version} (${license ?? 'see below'})\n\n${text}\n`;
   });
   writeFileSync(join(folder(name), 'dist', 'LICENSES.txt'), `Packages that are copied into these files.\n\n${notices.join('\n----\n\n')}`);
 }
