@@ -32,7 +32,7 @@ export class Injector implements AsyncDisposable {
 
   /** Repeats a job in the background, with a pause after each time. */
   repeat(pauseMs: number, job: () => Promise<unknown>): void {
-    this.onRevert(againAndAgain(pauseMs, job).stop);
+    this.onRevert(againAndAgain(this.#lab, pauseMs, job).stop);
   }
 
   async runSql(sql: string, revertSql: string): Promise<void> {
