@@ -25,6 +25,7 @@ test.each(['diagnose', 'gate'])('%s --plan asks nothing, writes nothing and ends
   const ran = await place.run(command, '--plan');
   expect(ran).toMatchObject({ exitCode: 0, stderr: '' });
   expect(ran.stdout).toMatch(/route-matrix +1 test case +at most \d+ requests, 1 completion/);
+  expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 2 completions\n +upper bound +at most \d+ requests/);
   expect(ran.stdout).toContain('is detected when the run starts');
   expect(ran.stdout).toContain('budget: 0 completions, 2 cost; the plan may need more completions');
   expect(ran.stdout).toMatch(/\d tokens, cost 0\.0\d+/);

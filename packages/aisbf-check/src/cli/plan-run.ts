@@ -6,6 +6,7 @@ import { SPECS_CHECK } from '../model/spec.js';
 import { declaredContract } from '../probe/decide.js';
 import { MAX_REPEATED, planRun } from '../probe/plan.js';
 import type { ShardOf } from '../probe/shard.js';
+import { usualCostOfPlan } from '../probe/usual-cost.js';
 import { costOf, TOKENS_OF_ONE } from '../record/tokens-of.js';
 import type { PlanDocument } from '../report/plan-document.js';
 import { renderPlan } from '../report/plan-text.js';
@@ -24,12 +25,15 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) throw new Error('Failed to plan: there is no contract. Please report this.');
   const problems: string[] = [];
-  const plan = planRun(selected.checks, { cluster, contract, seed: '' }, selectionOf(selected), (text) => problems.push(text), shard);
+  const ctx = { cluster, contract, seed: '' };
+  const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
+  const usual = usualCostOfPlan(plan, ctx);
   const cells = plan.cells.map(({ cell }, at) => ({
     id: caseId(cell),
     check: cell.check,
     ...(cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {}),
     ...(plan.costs[at] ?? { requests: 0, completions: 0 }),
+    usual: usual.costs[at] ?? { requests: 0, completions: 0 },
   }));
   const tokens = plan.worstCase.completions * TOKENS_OF_ONE;
   const cost = costOf(tokens, cluster.budget ?? {});
@@ -48,6 +52,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       tokens,
       ...(cost === undefined ? {} : { cost }),
     },
+    usual: usual.total,
     repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED : 0 },
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),

@@ -103,7 +103,7 @@ export function withRunOptions(command: Command): Command {
     .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', vantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
     .option('--no-disambiguate', 'never repeat requests (default: at most 48 that only read)')
-    .option('--plan', 'dry run: print the test cases and the maximum cost, send nothing')
+    .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
     .option(
       '--timeout <duration>',
       'end the run after 90s, 5m, 1h: what is left is skipped (default: by the plan, at least 5m)',

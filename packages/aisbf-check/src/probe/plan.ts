@@ -1,5 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { Check, CheckContext, Cost } from '../checks/core/check.js';
+import { costCounter } from '../checks/core/cost-parts.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Planned } from '../record/events.js';
@@ -85,7 +86,9 @@ function pricesOf(cases: readonly PlannedCase[], ctx: CheckContext, problem: Pro
     shared.add(key);
     return false;
   };
-  const costOf = ({ check, cell }: PlannedCase): Cost => (isPaid(check, cell) || isShared(check, cell) ? free : check.worstCase(cell, ctx));
+  const count = costCounter();
+  const costOf = ({ check, cell }: PlannedCase): Cost =>
+    isPaid(check, cell) || isShared(check, cell) ? free : count(check.worstCaseParts?.(cell, ctx) ?? [check.worstCase(cell, ctx)]);
   return cases.map((planned) => guarded(planned.check, 'price', problem, () => costOf(planned), free));
 }
 

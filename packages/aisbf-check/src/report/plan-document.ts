@@ -3,7 +3,7 @@ import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { ProxyDocument } from './proxy-text.js';
 
-/** What `--plan --json` prints: upper bounds, before anything is asked. */
+/** What `--plan --json` prints: upper bounds and an estimate, before anything is asked. */
 export interface PlanDocument {
   readonly version: 1;
   readonly cluster: string;
@@ -18,9 +18,13 @@ export interface PlanDocument {
     readonly spec?: string;
     readonly requests: number;
     readonly completions: number;
+    /** Its share of the estimate. A request that several test cases share is counted for the first. */
+    readonly usual: { readonly requests: number; readonly completions: number };
   }[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
+  /** An estimate of what the run sends to nodes and balancer if the cluster is healthy and no budget ends it. */
+  readonly usual: { readonly requests: number; readonly completions: number };
   /** More requests at most, where a failure has several explanations. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;

@@ -17,11 +17,16 @@ type PlannedCases = PlanDocument['cells'];
 
 const MAX_SPECS = 50;
 
+function usualText(cases: PlannedCases): string {
+  const completions = sum(cases.map(({ usual }) => usual.completions));
+  return `${sum(cases.map(({ usual }) => usual.requests))}${completions === 0 ? '' : ` and ${completions}`}`;
+}
+
 function costText(cases: PlannedCases): string {
   const requests = sum(cases.map((testCase) => testCase.requests));
   const completions = sum(cases.map((testCase) => testCase.completions));
   const spends = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
-  const most = requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${spends}`;
+  const most = requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${spends}; usually ${usualText(cases)}`;
   return `${plural(cases.length, 'test case').padEnd(14)} ${most}`;
 }
 
@@ -81,7 +86,9 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const width = Math.min(120, Math.max(60, options.width ?? 100));
   const { worstCase } = document;
   const cost = worstCase.cost === undefined ? '' : `, cost ${money(worstCase.cost)}`;
-  const total = `${plural(document.cells.length, 'test case')}: at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
+  const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
+  const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
+  const total = `${plural(document.cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
   const assumed = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;
@@ -100,7 +107,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...sentinelLine(document),
       ...repeatsLine(document),
-      'Test cases share responses, so a run usually sends far fewer requests. Nothing was sent.',
+      'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation. Nothing was sent.',
     ]
       .map((line) => wrap(line, width, 0))
       .join('\n'),

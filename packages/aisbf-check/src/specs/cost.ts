@@ -1,8 +1,9 @@
-import { sumBy } from 'es-toolkit';
-import type { Cost } from '../checks/core/check.js';
-import { globalIdentities, probedNodes } from '../checks/core/nodes.js';
+import type { Cost, CostPart } from '../checks/core/check.js';
+import { chats, reads } from '../checks/core/cost-parts.js';
+import { nodesBehind, probedNodes } from '../checks/core/nodes.js';
 import { harmKind } from '../checks/probes/chat.js';
-import { MAX_MEMBERS } from '../checks/scenarios/chat-cells.js';
+import { MAX_MEMBERS, readsBeforeChat, usualControls } from '../checks/scenarios/chat-cells.js';
+import type { Destination } from '../model/probe-request.js';
 import type { SpecStep } from '../model/spec.js';
 import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
@@ -11,11 +12,10 @@ import { reloadAfter } from './send/reload.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
+import { isPlain } from './test-run.js';
 
 /** A user's route is tried as a global one and as the user's own. */
 const MAX_ROUTE_NAMES = 2;
-/** A chat needs the listings of rotations, autoselects and providers, and a request that finds out who may read them. */
-const LISTINGS = 4;
 
 /** Returns the most direct chats that one node gets before this step. */
 function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
@@ -24,28 +24,66 @@ function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
   return action.fields['stream'] === true ? 1 : 0;
 }
 
-function costOfStep(test: SpecTest, step: SpecStep): Cost {
+const comparesNodes = ({ expect }: SpecStep): boolean => expect.some(({ kind }) => kind === 'sameOnAllNodes');
+
+/** The listings and controls of a route are the same for all specs that call it as one identity. Returns undefined if a variable may change the route. */
+function routeName({ identity }: SpecTest, { action, as }: SpecStep): string | undefined {
+  if (action.kind !== 'chat' || action.model.includes('{')) return undefined;
+  return JSON.stringify([as ?? identity, action.model, action.fields['stream'] === true]);
+}
+
+/** What the nodes behind the targets of a step get before its chat. */
+function preparationParts(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
+  const { ctx } = test;
+  const controls = maxControls(test, step);
+  const route = routeName(test, step);
+  const partFor = (place: string, nodes: number): CostPart => ({
+    requests: nodes * (controls + readsBeforeChat(ctx)),
+    completions: nodes * controls,
+    sharedAs: route && `route ${route} on ${place}`,
+  });
+  if (comparesNodes(step)) return [partFor('all nodes', probedNodes(ctx.cluster).length)];
+  return targets.flatMap((to) => nodesBehind(ctx, to)).map((node) => partFor(`node ${node}`, 1));
+}
+
+function maxPartsOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
   const { ctx, spec, identity, origin } = test;
-  if (isStoreAction(step.action)) return { requests: 0, completions: 0 };
+  if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
-  const nodes = probedNodes(ctx.cluster).length;
   const spends = step.effect === 'spends';
-  const reachesAllNodes =
-    step.expect.some(({ kind }) => kind === 'sameOnAllNodes') || (spends && targets.some(({ kind }) => kind === 'balancer'));
-  const places = targets.length + (reachesAllNodes ? nodes : 0);
-  const sendings = places * maxPolls(step) * (spec.passes?.attempts ?? 1);
-  const logins = accountOf(ctx, step.as ?? identity) === undefined ? 0 : places;
-  if (!spends) return { requests: sendings + logins, completions: 0 };
-  const completions = sendings * MAX_ROUTE_NAMES + places * maxControls(test, step);
-  return { requests: completions + logins + places * (LISTINGS + globalIdentities(ctx.cluster).length), completions };
+  const partFor = (places: number): Cost => {
+    const sendings = places * maxPolls(step) * (spec.passes?.attempts ?? 1) * (spends ? MAX_ROUTE_NAMES : 1);
+    const logins = accountOf(ctx, step.as ?? identity) === undefined ? 0 : places;
+    return { requests: sendings + logins, completions: spends ? sendings : 0 };
+  };
+  // The tests of a plain spec send the same requests, so they share one comparison.
+  const sharedAs = isPlain(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
+  return [
+    partFor(targets.length),
+    ...(comparesNodes(step) ? [{ ...partFor(probedNodes(ctx.cluster).length), sharedAs }] : []),
+    ...(spends ? preparationParts(test, step, targets) : []),
+  ];
 }
 
 /** Returns the most that a test can send. */
-export function maxCost(test: SpecTest): Cost {
-  const costs = allStepsOf(test.spec).map((step) => costOfStep(test, step));
+export function maxCostParts(test: SpecTest): readonly CostPart[] {
   const reloadsAndLogins = (reloadAfter(test)?.nodes.length ?? 0) * ((test.spec.passes?.attempts ?? 1) + 1);
-  return {
-    requests: sumBy(costs, ({ requests }) => requests) + reloadsAndLogins,
-    completions: sumBy(costs, ({ completions }) => completions),
-  };
+  return [...allStepsOf(test.spec).flatMap((step, index) => maxPartsOfStep(test, step, index)), reads(reloadsAndLogins)];
 }
+
+function usualPartsOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
+  const { ctx, spec, origin } = test;
+  if (isStoreAction(step.action)) return [];
+  const targets = stepTargets(ctx, step, origin);
+  const compared = comparesNodes(step) && !isPlain(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
+  const sendings = (targets.length + compared) * (spec.passes?.attempts ?? 1);
+  if (step.effect !== 'spends') return [reads(sendings)];
+  const nodes = maxControls(test, step) === MAX_MEMBERS ? targets.flatMap((to) => nodesBehind(ctx, to)) : [];
+  return [chats(sendings), ...nodes.flatMap((node) => usualControls(ctx, node))];
+}
+
+/** Returns what a test sends if every step passes at once. */
+export const usualCostParts = (test: SpecTest): readonly CostPart[] => [
+  ...allStepsOf(test.spec).flatMap((step) => usualPartsOfStep(test, step)),
+  reads(reloadAfter(test)?.nodes.length ?? 0),
+];

@@ -25,7 +25,7 @@ import { type Variables, variablesIn } from './variables.js';
 const variablesOf = oncePer(({ action, expect }: SpecStep) => variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]));
 
 /** The tests of a plain spec send the same request to each target, so they can share what `sameOnAllNodes` or the balancer needs of other nodes. */
-const isPlain = oncePer(
+export const isPlain = oncePer(
   (spec: Spec): boolean =>
     allStepsOf(spec).length === 1 &&
     !changesCluster(spec) &&

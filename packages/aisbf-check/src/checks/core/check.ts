@@ -27,6 +27,11 @@ export interface Cost {
   readonly completions: number;
 }
 
+/** Some of the requests of a test case. A plan counts all parts with the same `sharedAs` once, because they stand for the same probes. */
+export interface CostPart extends Cost {
+  readonly sharedAs?: string | undefined;
+}
+
 /**
  * A check is a record: its test cases, and the one function that judges them. Pure: what it needs of the cluster it yields as probes.
  */
@@ -49,6 +54,8 @@ export interface Check<K extends ResultKind = ResultKind> {
   judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult<K>>;
   /** The most that a test case can send. */
   worstCase(testCase: TestCase, ctx: CheckContext): Cost;
+  /** The upper bound in parts, for a check whose test cases share some requests. A plan uses it in place of `worstCase`. */
+  worstCaseParts?(testCase: TestCase, ctx: CheckContext): readonly CostPart[];
   /** Test cases that give the same name want the same requests: all of them together cost what one of them says. Undefined: it shares with none. */
   sharesCost?(testCase: TestCase): string | undefined;
   /** Another check whose requests it asks, test case by test case: where both run it costs nothing more. */

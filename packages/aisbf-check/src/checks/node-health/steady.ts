@@ -27,7 +27,7 @@ import { watched, watches } from './watch.js';
 import { dividedOver, hasErrors } from './workers.js';
 
 /** Of so many new connections one in eight that ends elsewhere is missed in one run of five. */
-const WORKER_CONNECTIONS = 12;
+export const WORKER_CONNECTIONS = 12;
 const LONG_RESPONSES = 2;
 
 type Result = TestResult<NodeHealthKind>;

@@ -2,7 +2,7 @@ import { type Check, defineCheck } from '../core/check.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
-import { chatCases, chatCost } from '../scenarios/chat-cells.js';
+import { chatCases, chatCost, withSharedReads } from '../scenarios/chat-cells.js';
 import type { ChatKind } from '../scenarios/chat-result.js';
 import { routeChat } from '../scenarios/route-chat.js';
 
@@ -22,6 +22,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   cells: (ctx) => chatCases(ctx, CHECK, ctx.cluster.routes),
   isChatOfEach: true,
   worstCase: (testCase, ctx) => chatCost(ctx, testCase),
+  worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
     return (yield* routeChat(ctx, testCase)).verdict;

@@ -1,7 +1,8 @@
 import type { Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { TestCase } from '../../model/test-case.js';
-import type { CheckContext, Cost } from '../core/check.js';
+import type { CheckContext, Cost, CostPart } from '../core/check.js';
+import { chats, reads } from '../core/cost-parts.js';
 import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
 
 /** A rotation's members are asked directly first; this many are thought to be the most that one route may reach. */
@@ -13,6 +14,9 @@ export function chatCases(ctx: CheckContext, check: string, routes: readonly Rou
   const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
   return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
 }
+
+/** A chat needs the token probes and 4 listings of a node. */
+export const readsBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + 4;
 
 /** What such a test case can ask for at most, the controls before it included. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
@@ -29,7 +33,35 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const looks = ctx.cluster.routes.some((one) => one.expect.maxLatencyMs !== undefined || hasChosenTimeout(ctx.cluster.limits, one))
     ? 2
     : 1;
-  const chats =
+  const completions =
     looks * ((ways + (isDirect ? 0 : MAX_MEMBERS)) * (testCase.node === undefined ? nodes : 1) + (testCase.node === undefined ? ways : 0));
-  return { requests: chats + nodes * (globalIdentities(ctx.cluster).length + 4), completions: chats };
+  return { requests: completions + nodes * readsBeforeChat(ctx), completions };
+}
+
+/**
+ * Splits the bound of a chat on one node. What it reads of the other nodes is the same for all test cases, so a plan counts that once. Otherwise the
+ * bound would grow with the square of the nodes.
+ */
+export function withSharedReads({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
+  if (node === undefined || requests === 0) return [{ requests, completions }];
+  const [nodes, perNode] = [probedNodes(ctx.cluster).length, readsBeforeChat(ctx)];
+  const own = { requests: requests - (nodes - 1) * perNode, completions };
+  return nodes === 1 ? [own] : [own, reads(nodes * perNode, 'listings of all nodes')];
+}
+
+/** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
+const USUAL_PROVIDERS = 3;
+
+/** The estimate of one chat of a declared route, which several checks share. */
+export const usualRouteChat = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
+  chats(1, `chat ${node} ${identity} ${route}`);
+
+/** The listings and direct chats that a node usually gets before a rotation. A declared direct route serves as one of these chats. */
+export function usualControls({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
+  const directRoutes = cluster.routes.filter(({ model }) => contract.parseModel(model)?.kind === 'provider').slice(0, USUAL_PROVIDERS);
+  return [
+    ...['rotations', 'autoselects'].map((listing) => reads(1, `${listing} ${node}`)),
+    ...directRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChat({ node, identity, route: id })),
+    chats(USUAL_PROVIDERS - directRoutes.length, `controls ${node}`),
+  ];
 }

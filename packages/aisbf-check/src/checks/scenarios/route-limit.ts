@@ -10,7 +10,7 @@ import { type Judging, observe } from '../core/judging.js';
 import { allowed, probedNodes } from '../core/nodes.js';
 import { needMissing, spendsNotAllowed } from '../core/results.js';
 import { secondLook } from '../probes/second-look.js';
-import { chatCases, chatCost } from './chat-cells.js';
+import { chatCases, chatCost, withSharedReads } from './chat-cells.js';
 import type { ChatKind } from './chat-result.js';
 import { type RouteChat, routeChat } from './route-chat.js';
 
@@ -103,6 +103,7 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     cells: (ctx) => chatCases(ctx, limit.id, limited(ctx)),
     isChatOfEach: true,
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
+    worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),
     asksAs: 'route-matrix',
     *judge(testCase, ctx) {
       return allowed(ctx, 'spends') ? yield* judgeLimit(limit, ctx, testCase) : spendsNotAllowed('testing a limit takes a completion');

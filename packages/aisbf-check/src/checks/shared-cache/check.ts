@@ -1,5 +1,6 @@
-import { type Check, type CheckContext, defineCheck } from '../core/check.js';
+import { type Check, type CheckContext, type Cost, defineCheck } from '../core/check.js';
 import { isResponseCacheInMysql } from '../core/choices.js';
+import { chats } from '../core/cost-parts.js';
 import { noneDeclared } from '../core/declare.js';
 import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
@@ -15,6 +16,15 @@ const CHECK = 'shared-cache';
 /** A read needs another node, and an entry of that node which was seen in Redis. */
 const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
   probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
+
+/** The upper bound of the write through one node, with the token probes of so many nodes. */
+function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
+  const writers = writersOf(ctx);
+  /* A rotation as writer first takes controls, at most one for each of the declared direct routes and members; see the docs page. */
+  const controls = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider') ? ctx.cluster.routes.length : 0;
+  const reads = globalIdentities(ctx.cluster).length * nodesProbed + 4 + ctx.cluster.neighbours.length;
+  return { requests: reads + MAX_WRITERS * 2 + controls + 2, completions: writers.length + controls };
+}
 
 export const sharedCache: Check<SharedCacheKind> = defineCheck({
   id: CHECK,
@@ -33,14 +43,16 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
   worstCase(testCase, ctx) {
     if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     const nodes = probedNodes(ctx.cluster).length;
-    const writers = writersOf(ctx);
-    /* A rotation as writer first takes controls, at most one for each of the declared direct routes and members; see the docs page. */
-    const controls = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider')
-      ? ctx.cluster.routes.length
-      : 0;
-    const reads = globalIdentities(ctx.cluster).length * nodes + 4 + ctx.cluster.neighbours.length;
-    const one = { requests: reads + MAX_WRITERS * 2 + controls + 2, completions: writers.length + controls };
-    return testCase.part === 'read' ? { requests: 1 + one.requests * nodes, completions: 1 + one.completions * nodes } : one;
+    const write = writeCost(ctx, nodes);
+    return testCase.part === 'read' ? { requests: 1 + write.requests * nodes, completions: 1 + write.completions * nodes } : write;
+  },
+  worstCaseParts({ part }, ctx) {
+    if (!allowed(ctx, 'spends')) return [];
+    const nodes = probedNodes(ctx.cluster).length;
+    const { requests, completions } = writeCost(ctx, 1);
+    const writes = { requests: requests * nodes, completions: completions * nodes, sharedAs: 'cache writes of all nodes' };
+    // One reader that misses tries the entry of a third node.
+    return part === 'read' ? [writes, chats(1), chats(1, 'control of a cache miss')] : [writes];
   },
   *judge({ node = '', part }, ctx) {
     if (!allowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');

@@ -2,6 +2,7 @@ import type { Effect } from '../../model/effect.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
+import { reads } from '../core/cost-parts.js';
 import { noneDeclared } from '../core/declare.js';
 import { type Attempt, attempt, type Judging } from '../core/judging.js';
 import { allowed, probedNodes, userIdentities, writableUsers } from '../core/nodes.js';
@@ -108,6 +109,14 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
       requests: users + 1 + (mayInsert(ctx) ? writableUsers(ctx).length * bracket + mostLateSends(ctx) : 0) + usage * 3,
       completions: usage,
     };
+  },
+  worstCaseParts(testCase, ctx) {
+    const { requests, completions } = sharedDatabase.worstCase(testCase, ctx);
+    // All test cases share one canary row, which every node is probed for.
+    const canaryProbes = testCase.node !== undefined && mayInsert(ctx) ? writableUsers(ctx).length * probedNodes(ctx.cluster).length : 0;
+    return canaryProbes === 0
+      ? [{ requests, completions }]
+      : [{ requests: requests - canaryProbes, completions }, reads(canaryProbes, 'canary row')];
   },
   *judge({ node, part }, ctx) {
     if (node !== undefined) return yield* judgeNode(ctx, node);

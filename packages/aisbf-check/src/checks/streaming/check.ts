@@ -1,7 +1,8 @@
 import { type Check, defineCheck } from '../core/check.js';
 import { toDeclare } from '../core/declare.js';
-import { allowed, globalIdentities, probedNodes } from '../core/nodes.js';
+import { allowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
+import { readsBeforeChat, withSharedReads } from '../scenarios/chat-cells.js';
 import { judgeStreams } from './judge-streams.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
@@ -35,8 +36,9 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const nodes = testCase.node === undefined ? probedNodes(ctx.cluster).length : 1;
     const perNode = 1 + (kind === 'provider' ? 1 : MAX_MEMBERS);
     const completions = perNode * nodes + (testCase.node === undefined ? MAX_TRIES : MAX_TRIES - 1);
-    return { requests: completions + probedNodes(ctx.cluster).length * (globalIdentities(ctx.cluster).length + 4), completions };
+    return { requests: completions + probedNodes(ctx.cluster).length * readsBeforeChat(ctx), completions };
   },
+  worstCaseParts: (testCase, ctx) => withSharedReads(streaming.worstCase(testCase, ctx), testCase, ctx),
   *judge(testCase, ctx) {
     return allowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
   },

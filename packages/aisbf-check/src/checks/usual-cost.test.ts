@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { labOf } from '../../testing/stored/other-sizes.js';
+import { healthy } from '../../testing/stored/records.js';
+import { contextOf } from '../../testing/stored/rerun.js';
+import { planRun } from '../probe/plan.js';
+import { usualCostOfPlan } from '../probe/usual-cost.js';
+import { allChecks } from './registry.js';
+
+const fail = (text: string): never => expect.unreachable(text);
+
+test('the estimate is within 15% of what a healthy lab was sent', () => {
+  const ctx = contextOf();
+  const { total } = usualCostOfPlan(planRun(allChecks, ctx, undefined, fail), ctx);
+  const { requests = 0, completions = 0 } = healthy().ended?.spent ?? {};
+  expect(Math.abs(total.requests / requests - 1)).toBeLessThan(0.15);
+  expect(Math.abs(total.completions / completions - 1)).toBeLessThan(0.15);
+});
+
+test('twice the nodes give twice the upper bound', () => {
+  const boundOf = (nodes: number) => planRun(allChecks, contextOf(healthy(), labOf(nodes).cluster), undefined, fail).worstCase;
+  const [smaller, larger] = [boundOf(20), boundOf(40)];
+  expect(larger.requests / smaller.requests).toBeLessThan(2.05);
+  expect(larger.completions / smaller.completions).toBeLessThan(2.05);
+});

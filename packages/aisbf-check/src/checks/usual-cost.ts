@@ -1,0 +1,132 @@
+/**
+ * What each test case sends to nodes and balancer if the cluster is healthy. A healthy run repeats nothing, so this is far below the upper bound.
+ * `usual-cost.test.ts` compares the sum with what the checks send.
+ */
+
+import { SPECS_CHECK } from '../model/spec.js';
+import type { TestCase } from '../model/test-case.js';
+import { usualCostParts } from '../specs/cost.js';
+import type { CheckContext, CostPart } from './core/check.js';
+import { chats, reads } from './core/cost-parts.js';
+import { allowed, globalIdentities, probedNodes, testUserOf, userIdentities } from './core/nodes.js';
+import { clients } from './isolation/clients.js';
+import { TIMES } from './isolation/words.js';
+import { WORKER_CONNECTIONS } from './node-health/steady.js';
+import { watches } from './node-health/watch.js';
+import { orderOf, roundOf } from './private-responses/rounds.js';
+import { subjectsOf } from './private-responses/subjects.js';
+import { harmKind } from './probes/chat.js';
+import { toNode } from './probes/http.js';
+import { balancerRoots } from './scenarios/balancer-roots.js';
+import { usualControls, usualRouteChat } from './scenarios/chat-cells.js';
+import { notForHere } from './scenarios/convergence.js';
+import { deliveryRequests } from './scenarios/delivery.js';
+import { connectionRequests } from './scenarios/new-connections.js';
+import { CONNECTIONS } from './separate-processes/workers.js';
+import { runnableTest } from './specs/check.js';
+
+type Estimate = (testCase: TestCase, ctx: CheckContext) => readonly CostPart[];
+
+/** Nodes are watched only for what is left of `observeMs` after the other probes, which is about this share of it. */
+const WATCHED_SHARE = 2 / 3;
+
+const nothing: Estimate = () => [];
+
+const ifSpending =
+  (estimate: Estimate): Estimate =>
+  (testCase, ctx) =>
+    allowed(ctx, 'spends') ? estimate(testCase, ctx) : [];
+
+const mayWrite = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
+
+const ifChanging =
+  (requests: number): Estimate =>
+  (_testCase, ctx) =>
+    mayWrite(ctx) && notForHere(ctx) === undefined ? [reads(requests)] : [];
+
+const tokenProbes = (node: string | undefined, ctx: CheckContext): CostPart =>
+  reads(globalIdentities(ctx.cluster).length, `tokens ${node}`);
+const connections = (node: string, ctx: CheckContext): CostPart => reads(connectionRequests(ctx, node).length, `connections ${node}`);
+const throughBalancer = (ctx: CheckContext): CostPart => reads(balancerRoots(ctx).length, 'balancer roots');
+
+/** The root page and the version are not counted, because the detection of the release has requested them. */
+const listing: Estimate = ({ node, part = '' }, ctx) => {
+  const isOpen = part === 'models' || part === 'models-v1';
+  if (part === 'root' || part === 'version' || (!isOpen && globalIdentities(ctx.cluster).length === 0)) return [];
+  return [tokenProbes(node, ctx), reads(1, `${part} ${node}`)];
+};
+
+const nodeHealth: Estimate = ({ node = '', part }, ctx) => {
+  if (part === undefined) return [tokenProbes(node, ctx)];
+  if (part === 'connections') return [connections(node, ctx)];
+  const isWatched = allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
+  return [
+    reads(userIdentities(ctx.cluster).length > 0 ? WORKER_CONNECTIONS : 0),
+    reads(deliveryRequests(ctx, toNode(node)).length),
+    reads(isWatched ? Math.round(watches(ctx, node).length * WATCHED_SHARE) : 0),
+  ];
+};
+
+/** `auth-matrix` sends every request of `identities` too. They are counted twice, which is about 3% of a run. */
+const identities: Estimate = ({ node, part }) => (node === undefined || part === 'no-token' || part === 'environment' ? [] : [reads(1)]);
+
+const routeChat: Estimate = (testCase, ctx) => {
+  const { node, route } = testCase;
+  const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
+  const needsControls = node !== undefined && model !== undefined && harmKind(model) !== 'direct';
+  return [usualRouteChat(testCase), ...(needsControls ? usualControls(ctx, node) : [])];
+};
+
+const privateResponses: Estimate = ({ part }, ctx) => {
+  const kind = part === 'kept' ? 'kept' : 'concurrent';
+  return [throughBalancer(ctx), ...subjectsOf(ctx).map((subject) => reads(orderOf(kind, roundOf(ctx, kind, subject)).length))];
+};
+
+const specs: Estimate = (testCase, ctx) => {
+  const test = runnableTest(ctx, testCase);
+  return test === undefined ? [] : usualCostParts(test);
+};
+
+const ESTIMATES: Readonly<Record<string, Estimate>> = {
+  'node-health': nodeHealth,
+  'node-models': listing,
+  'clock-skew': nothing,
+  tls: nothing,
+  'separate-processes': () => [reads(CONNECTIONS.usual)],
+  identities,
+  'auth-matrix': () => [reads(1)],
+  // The canary token is tried after each of its 4 changes.
+  revocation: ifChanging(4),
+  // A node gets one login, and the sessions of up to 3 nodes.
+  'dashboard-session': ({ part }, { cluster }) => [reads(part === 'honoured' ? Math.min(3, probedNodes(cluster).length) : 1)],
+  'same-inventory': listing,
+  'same-version': listing,
+  consistency: () => [reads(1)],
+  'database-state': nothing,
+  'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [reads(1)] : []),
+  'migration-level': nothing,
+  'same-user-config': () => [reads(1)],
+  // A node gets 3 reloads, and 2 listings that show the change.
+  'config-convergence': ifChanging(5),
+  'redis-health': nothing,
+  // The write is a chat of `route-matrix`, and the read repeats it on another node.
+  'shared-cache': ifSpending(({ part }) => (part === 'read' ? [chats(1)] : [])),
+  'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [reads(1), chats(1)])),
+  // The test cases without a node compare chats of other checks.
+  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [chats(clients(ctx).length * TIMES)])),
+  'balancer-parity': ({ node }, ctx) =>
+    node === undefined ? [throughBalancer(ctx), reads(deliveryRequests(ctx, { kind: 'balancer' }).length)] : [connections(node, ctx)],
+  'private-responses': privateResponses,
+  'request-size': () => [reads(1)],
+  'cross-origin': () => [reads(1)],
+  'route-matrix': ifSpending(routeChat),
+  'duplicate-chats': ifSpending(routeChat),
+  latency: ifSpending(routeChat),
+  cost: ifSpending(routeChat),
+  streaming: ifSpending(() => [chats(1)]),
+  [SPECS_CHECK]: specs,
+};
+
+/** Returns undefined for a check that sends about its upper bound, and for a user's own check, of which only the bound is known. */
+export const usualCostOf = (testCase: TestCase, ctx: CheckContext): readonly CostPart[] | undefined =>
+  Object.hasOwn(ESTIMATES, testCase.check) ? ESTIMATES[testCase.check]?.(testCase, ctx) : undefined;

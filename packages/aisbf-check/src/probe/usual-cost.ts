@@ -1,0 +1,23 @@
+import type { CheckContext, Cost } from '../checks/core/check.js';
+import { costCounter, sumOfCosts } from '../checks/core/cost-parts.js';
+import { usualCostOf } from '../checks/usual-cost.js';
+import type { Plan } from './plan.js';
+
+/** An estimate of what a run sends to a healthy cluster. */
+export interface UsualCost {
+  readonly total: Cost;
+  /** The cost of each test case, in the order of the plan. */
+  readonly costs: readonly Cost[];
+}
+
+export function usualCostOfPlan({ cells, costs: bounds, worstCase }: Plan, ctx: CheckContext): UsualCost {
+  const count = costCounter();
+  const costs = cells.map(({ cell }, index) => count(usualCostOf(cell, ctx) ?? bounds.slice(index, index + 1)));
+  // What the bound has beyond its test cases detects the release, and every run sends that.
+  const detection = worstCase.requests - sumOfCosts(bounds).requests;
+  const { requests, completions } = sumOfCosts(costs);
+  return {
+    total: { requests: Math.min(worstCase.requests, detection + requests), completions: Math.min(worstCase.completions, completions) },
+    costs,
+  };
+}
