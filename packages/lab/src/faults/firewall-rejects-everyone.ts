@@ -1,7 +1,7 @@
 import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { type Edges, putBeforeAll, takeFromAll } from './edges.js';
-import { expected, suspect, symptoms } from './expect.js';
+import { expected, suspect } from './expect.js';
 
 /** A firewall in front of the whole cluster rejects what comes from this machine. */
 export const firewallRejectsEveryone = defineFault<Edges>({
@@ -20,5 +20,5 @@ export const firewallRejectsEveryone = defineFault<Edges>({
       seen: `GET / gets ${far.join(', ')} on the clients' ports, and ${near.join(', ')} on the nodes' own`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'network', 'infrastructure', suspect.everything),
+  expect: () => expected(null, 'network', 'infrastructure', suspect.everything),
 });

@@ -1,5 +1,7 @@
+import type { Responded } from '../../contracts/exchange.js';
 import { count, map, numberIn } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
+import { evenWaitMs } from '../facts/balancer-errors.js';
 
 const percent = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `${(chance * 100).toFixed(2)} %`);
 
@@ -20,4 +22,10 @@ export function comparisonOf(reads: JudgedCase): readonly string[] {
       `every ${numberIn(period, 'every')}. request failed, from number ${numberIn(period, 'first')} on, of ${numberIn(period, 'of')} in sequence: chance explains that in at most ${percent(numberIn(period, 'chance'))} of runs`,
     );
   return lines;
+}
+
+/** States the even wait before the errors of a balancer that has no node. Empty if there is none. */
+export function evenWaitFacts(errors: readonly Responded[]): readonly string[] {
+  const waitMs = evenWaitMs(errors);
+  return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];
 }

@@ -1,22 +1,41 @@
+import { median } from 'es-toolkit';
 import type { Responded } from '../../contracts/exchange.js';
 import type { RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
+import { NO_UPSTREAM } from '../../patterns/failure-pattern.js';
 import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** Envoy, HAProxy and Traefik say this, in this order, when they have ejected every node. */
-const ALL_UPSTREAMS_EJECTED = /no healthy upstream|No server is available|no available server/;
+/** A shorter wait is no time limit. */
+export const MIN_LIMIT_MS = 100;
+
+/** Fewer responses do not show that a wait is even. */
+const MIN_WAITS = 3;
+
+/** True if the balancer says that it has no node for the request. No node has received that request. */
+export const saysNoUpstream = ({ reading }: Responded): boolean => NO_UPSTREAM.test(reading.words);
+
+/** How long the balancer waits before it says that it has no node, if that is about the same time for most requests. */
+export function evenWaitMs(errors: readonly Responded[]): number | undefined {
+  const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
+  if (waitsMs.length < MIN_WAITS) return undefined;
+  const [shortest, usual] = [Math.min(...waitsMs), median(waitsMs)];
+  return shortest >= MIN_LIMIT_MS && usual <= 1.5 * shortest ? Math.round(usual) : undefined;
+}
+
+export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' | 'no-upstream-after-wait' =>
+  evenWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
 /** Says which errors the balancer returns, as far as that chooses the first check. */
-export type BalancerError = 'unknown-path' | 'no-upstream' | 'own-page' | 'one-path' | 'streams' | 'partly';
+export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-wait' | 'own-page' | 'one-path' | 'streams' | 'partly';
 
 /** @param scope which requests fail, if others succeed */
 export function classifyBalancerErrors(errors: readonly Responded[], scope: FailureScope | undefined): BalancerError | undefined {
   const response = mostFrequentResponse(errors);
   const quotation = response?.quotation;
   if (response?.status === 404) return 'unknown-path';
-  if (quotation !== undefined && ALL_UPSTREAMS_EJECTED.test(quotation)) return 'no-upstream';
+  if (quotation !== undefined && NO_UPSTREAM.test(quotation)) return classifyNoUpstream(errors);
   if (response?.status === 200 && quotation !== undefined && !quotation.startsWith('{')) return 'own-page';
   if (scope?.by === 'path') return 'one-path';
   if (failsOnlyStreams(scope)) return 'streams';

@@ -226,4 +226,16 @@ export const nodeDisabledProvider = {
   fix: 'infrastructure',
   firstCheck:
     "Compare GET /api/v1/providers/health of {node} with another node's; restart {node} if nothing in MySQL or Redis disables {provider}.",
+  variants: {
+    unconfirmed: {
+      title: '{node} reported {provider} as disabled, and other nodes used it',
+      likely: [
+        {
+          cause: 'only {node} keeps {provider} disabled',
+          check: 'the same chat through {node} is still rejected, and succeeds on another node',
+        },
+        { cause: 'a cooldown of all nodes ended during the run', check: 'the same chat through {node} succeeds now' },
+      ],
+    },
+  },
 } as const satisfies FindingDefinition;

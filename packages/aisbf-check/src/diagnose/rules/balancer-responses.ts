@@ -14,12 +14,13 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { failurePatternOf, NO_UPSTREAM } from '../../patterns/failure-pattern.js';
+import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { type Shown, sampleOf } from '../../patterns/sample.js';
+import { evenWaitFacts } from '../describe/balancer-text.js';
 import { probeBalancer, probeChat, readOften } from '../describe/follow-up.js';
 import { inTheirWords } from '../describe/in-their-words.js';
 import { scopeFacts } from '../describe/scope-text.js';
-import { classifyBalancerErrors } from '../facts/balancer-errors.js';
+import { classifyBalancerErrors, classifyNoUpstream, MIN_LIMIT_MS, saysNoUpstream } from '../facts/balancer-errors.js';
 import { isBlocked } from '../facts/consequences.js';
 import { failsOnlyStreams, scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
@@ -40,8 +41,6 @@ const TOO_LARGE = 413;
 const MAYBE_LIMITED: readonly number[] = [403, 503, 509, 529];
 /** Statuses that say that the balancer waited for a response. */
 const GAVE_UP: readonly number[] = [408, 504, 524];
-/** A shorter wait is no time limit. */
-const MIN_LIMIT_MS = 100;
 
 const DIRECTLY = 'the nodes respond to the same requests when they are probed directly';
 
@@ -88,7 +87,7 @@ function ownErrors(view: RunView): Own {
 }
 
 const shareOf = ({ all }: Own, errors: readonly Responded[]): string =>
-  `${errors.length} of ${all.length} responses through the balancer are errors of the balancer itself: ${inTheirWords(errors)}`;
+  `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${inTheirWords(errors)}`;
 
 const claimed = (
   view: RunView,
@@ -153,7 +152,7 @@ const range = (values: readonly number[]): string => {
  */
 function tooLate(view: RunView, { all, errors }: Own): readonly GivenUp[] {
   const late = givenUp(view, errors).filter(
-    ({ exchange, directMs }) => exchange.tookMs >= MIN_LIMIT_MS && directMs >= 0.8 * exchange.tookMs,
+    ({ exchange, directMs }) => !saysNoUpstream(exchange) && exchange.tookMs >= MIN_LIMIT_MS && directMs >= 0.8 * exchange.tookMs,
   );
   const saying = late.filter(({ exchange }) => GAVE_UP.includes(exchange.http.status));
   if (saying.length > 0 || late.length < 2) return saying;
@@ -178,7 +177,7 @@ function timesOut(view: RunView, own: Own, late: readonly GivenUp[], errors: rea
     finding: { id: 'balancer-times-out' },
     facts: [
       shareOf(own, errors),
-      `the balancer gave up after ${range(gaveUpMs)}; nodes complete the same chats after ${range(late.map(({ directMs }) => directMs))}`,
+      `these errors came after ${range(gaveUpMs)}; nodes complete the same chats after ${range(late.map(({ directMs }) => directMs))}`,
     ],
     next: probeChat(view, first.exchange.request),
   });
@@ -198,6 +197,12 @@ function again(view: RunView, first: HttpRequest, reads: readonly HttpRequest[],
   return readOften(view, read, times);
 }
 
+function variantOfServerErrors(errors: readonly Responded[], pauseMs: number | undefined, node: string | undefined) {
+  if (errors.some(saysNoUpstream)) return classifyNoUpstream(errors);
+  if (pauseMs) return 'after-pauses';
+  return node === undefined ? undefined : 'one-upstream';
+}
+
 function fails(view: RunView, own: Own, errors: readonly Responded[]): readonly Claim[] {
   const [first] = errors;
   if (first === undefined) return [];
@@ -211,18 +216,23 @@ function fails(view: RunView, own: Own, errors: readonly Responded[]): readonly 
     errors,
   );
   const pauseMs = shown?.pattern === 'after-idling' && !isRejection ? shown.limit : undefined;
-  const cause = errors.some(({ reading }) => NO_UPSTREAM.test(reading.words)) ? 'ejects' : pauseMs ? 'after-pauses' : undefined;
   const scope = scopeOfErrors(errors, own.all);
   return claimed(view, errors, {
     finding: isSome
       ? {
           id: 'balancer-returns-errors',
-          variant: isRejection ? 'rejects' : cause,
+          variant: isRejection ? 'rejects' : variantOfServerErrors(errors, pauseMs, node),
           refinement: failsOnlyStreams(scope) ? 'streams' : undefined,
         }
       : { id: 'balancer-fails', variant: isRejection ? 'rejects' : 'every-request', refinement: classifyBalancerErrors(errors, scope) },
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
-    facts: [shareOf(own, errors), ...scopeFacts(scope), ...(node ? [`all of them on requests that it sent to ${node}`] : []), DIRECTLY],
+    facts: [
+      shareOf(own, errors),
+      ...evenWaitFacts(errors),
+      ...scopeFacts(scope),
+      ...(node ? [`all of them on requests that it sent to ${node}`] : []),
+      DIRECTLY,
+    ],
     next: pauseMs
       ? probeBalancer(view, 4 * nodesOf(view).length, Math.ceil((2 * pauseMs) / 1000))
       : again(view, first.request, reads, Math.min(100, Math.ceil(4 / share))),

@@ -2,7 +2,7 @@ import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { controlsOf, type Standing, standings } from '../facts/controls.js';
-import { sickNodes } from '../facts/node-states.js';
+import { failingNodes, sickNodes } from '../facts/node-states.js';
 import { overProvider } from '../facts/over-provider.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -25,10 +25,16 @@ function othersCompletedAround(view: RunView, { provider, working }: Standing, n
   );
 }
 
+/** A failed call starts a cooldown on all nodes, also if the node that made it fails over every provider. */
+const hasFailedCall = (view: RunView, provider: string): boolean =>
+  controlsOf(view).some(
+    (control) => control.provider === provider && typeof control.outcome === 'object' && failingNodes(view).has(control.node),
+  );
+
 function claim(view: RunView, one: Standing, node: string): Claim {
   const sure = othersCompletedAround(view, one, node);
   return makeClaim('provider-disabled', {
-    finding: { id: 'node-disabled-provider', values: { node, provider: one.provider } },
+    finding: { id: 'node-disabled-provider', variant: sure ? undefined : 'unconfirmed', values: { node, provider: one.provider } },
     suspects: [nodeSuspect(node), { factor: 'provider', level: one.provider }],
     facts: [
       `${node} reports ${one.provider} as disabled or in cooldown; it completes through ${one.working.join(', ')}`,
@@ -43,8 +49,7 @@ function claim(view: RunView, one: Standing, node: string): Claim {
 
 /**
  * A provider that one node calls disabled (a cooldown, or by hand) while other nodes complete over it. Where it fails through yet another
- * node, that may have put it to rest on all of them, unless others are seen to complete all the while. A node that fails over everything
- * tells nothing of a provider.
+ * node, that may have put it to rest on all of them, unless others are seen to complete all the while.
  */
 export const providerDisabled: Rule = {
   id: 'provider-disabled',
@@ -56,7 +61,7 @@ export const providerDisabled: Rule = {
       .flatMap((one) =>
         one.cooling
           .filter((node) => !one.working.includes(node))
-          .filter((node) => one.failing.length === 0 || othersCompletedAround(view, one, node))
+          .filter((node) => (one.failing.length === 0 && !hasFailedCall(view, one.provider)) || othersCompletedAround(view, one, node))
           .map((node) => claim(view, one, node)),
       );
   },

@@ -26,7 +26,7 @@ it('a proxy that replaces error responses has another title than one that fails'
 });
 
 it.each([
-  ['knows no token', 'q39-entry-of-staging', 'The balancer forwards to nodes that know none of the tokens'],
+  ['knows no token', 'q39-entry-of-staging', 'No token is known through the balancer, though the nodes know them'],
   ['gets every request rejected by every node', 's14-entry-has-wrong-path', 'Every node rejects requests that come through the balancer'],
 ])('a balancer that %s', (_, name, title) => {
   expect(titlesIn(name)).toEqual([title]);

@@ -6,6 +6,7 @@ import { destinationName } from '../../model/key.js';
 import { sentIn } from '../describe/expectation.js';
 import { repeatChat } from '../describe/failed-request.js';
 import { inTheirWords } from '../describe/in-their-words.js';
+import { failingNodes } from '../facts/node-states.js';
 import { overProvider } from '../facts/over-provider.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { routesGoOn } from '../facts/rotations.js';
@@ -60,7 +61,10 @@ export function claimsForSkippedRoutes(view: RunView, explained: () => ReadonlyS
   if (skipped.length === 0) return [];
   const known = explained();
   const providers = new Set(skipped.filter(({ id }) => !known.has(id)).flatMap(providersOf));
-  const direct = sentIn(view).filter(({ request }) => request.chat?.kind === 'direct' && request.to.kind === 'node');
+  // A node that fails over every provider has its own finding, and says nothing about any of them.
+  const direct = sentIn(view).filter(
+    ({ request: { chat, to } }) => chat?.kind === 'direct' && to.kind === 'node' && !failingNodes(view).has(to.id),
+  );
   const failing = [...groupedBy(direct, ({ request }) => request.factors.provider)].filter(
     ([provider, calls]) => providers.has(provider) && calls.some(mayHaveHarmed),
   );

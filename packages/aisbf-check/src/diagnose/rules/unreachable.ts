@@ -16,6 +16,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { lookUp, probeHealth } from '../describe/follow-up.js';
+import { balancerTraffic } from '../facts/case-kinds.js';
 import { failingOn, isBlocked, likeItsTwinOn, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import { everything, nodeSuspect } from '../facts/suspects.js';
@@ -92,16 +93,24 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
     : undefined;
 }
 
+/** True if nothing but this machine's own probes shows that the node is gone. */
+function isBalancerUnaffected(view: RunView): boolean {
+  const traffic = [...balancerTraffic(view)];
+  return traffic.some(passed) && !traffic.some(failed);
+}
+
 function aboutNode(view: RunView, node: string, silent: readonly string[]): Claim {
   const only = nodesOf(view).length === 1;
   const isUnknown = isUnknownName(view, node);
   const variant = variantOf(view, node);
+  const isUnconfirmed = variant !== 'no-tls' && variant !== 'only-from-here' && isBalancerUnaffected(view);
   return makeClaim('unreachable', {
-    finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) },
+    finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) ?? (isUnconfirmed ? 'unconfirmed' : undefined) },
     suspects: [nodeSuspect(node)],
     facts: [
       `no request to ${node} got a response (${classesOn(view, node)})`,
       ...tlsFacts(view, node),
+      ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
         ? [`the balancer reaches ${node}: the link from here to it may be the cause`]
         : []),

@@ -13,7 +13,7 @@ import {
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { oncePer } from '../../../model/once.js';
-import { comparisonOf } from '../../describe/balancer-text.js';
+import { comparisonOf, evenWaitFacts } from '../../describe/balancer-text.js';
 import { fact, listed, resultCodes } from '../../describe/fact-text.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { scopeFacts } from '../../describe/scope-text.js';
@@ -26,9 +26,12 @@ import { concernsResponses } from '../../facts/node-states.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { resendChat } from '../next-commands.js';
+import { EDGE_BEFORE_BALANCER, noUpstream, noUpstreamAfterWait, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 const STREAMS_CHECK =
   'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.';
+
+const NO_UPSTREAM_TITLE = 'The balancer reports no available node for some requests';
 
 const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
 
@@ -93,6 +96,7 @@ export const balancerFails = {
     facts: (match) => [
       fact`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
       ...errorsInTheirWords(match.view, match.failures),
+      ...evenWaitFacts(errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(failingChatsOf(match)),
       ...match.cases.filter(isBalancerReads).flatMap(comparisonOf),
     ],
@@ -101,11 +105,14 @@ export const balancerFails = {
   variants: {
     'every-request': {
       when: (match) => !someTrafficPasses(match),
+      symptom: null,
       firstCheck:
-        'Check which nodes the balancer considers healthy: a health check of /health without a token gets 401, and the balancer ejects every node.',
+        'Check which nodes the balancer considers healthy, and read its error log. A health check of /health without a token gets 401.',
     },
     rejects: {
-      title: 'The balancer rejects every request',
+      title: "Every request from here is rejected at the balancer's address",
+      symptom: null,
+
       firstCheck:
         "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the balancer demands a login of its own.",
     },
@@ -121,7 +128,14 @@ export const balancerFails = {
         trafficOf(match)
           .filter(isChat)
           .every((chat) => hasRefusal(chat, 'unknown-token')),
-      title: 'The balancer forwards to nodes that know none of the tokens',
+      title: 'No token is known through the balancer, though the nodes know them',
+      likely: [
+        {
+          cause: "`entry.url` or the balancer's upstreams belong to another environment",
+          check: 'compare the body of GET / through the balancer with that of a declared node',
+        },
+        { cause: 'the balancer or a proxy replaces the Authorization header', check: 'look for a rule that sets that header' },
+      ],
       fix: 'harness',
       firstCheck: "Compare `entry.url` and the balancer's upstreams with the declared nodes: they may belong to another environment.",
     },
@@ -140,11 +154,8 @@ export const balancerFails = {
       title: 'The balancer redirects API requests to a login or another page',
       firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
     },
-    'no-upstream': {
-      refinesWhen: (match) => errorOf(match) === 'no-upstream',
-      firstCheck:
-        'Read why the balancer ejected every node. Passive checks count the HTTP 500 of a failing provider against each node; an active check of /health without a token gets 401.',
-    },
+    'no-upstream': { refinesWhen: (match) => errorOf(match) === 'no-upstream', ...noUpstream },
+    'no-upstream-after-wait': { refinesWhen: (match) => errorOf(match) === 'no-upstream-after-wait', ...noUpstreamAfterWait },
     'own-page': {
       refinesWhen: (match) => errorOf(match) === 'own-page',
       firstCheck:
@@ -173,10 +184,15 @@ export const balancerFails = {
 
 export const balancerUnreachable = {
   id: 'balancer-unreachable',
-  title: 'The balancer does not respond',
+  title: 'The balancer does not respond from here',
+  likely: [
+    { cause: 'the balancer is down, or does not listen at `entry.url`', check: "run `ss -ltn` on the balancer's machine" },
+    { cause: 'a firewall or name lookup keeps this machine from it', check: "send the request from an application's machine" },
+    { cause: 'its connection limit is reached', check: 'compare its open connections with the limit (HAProxy: `maxconn`)' },
+  ],
   severity: 'error',
   layer: 'balancer',
-  symptom: 'every-other-request-fails',
+  symptom: null,
   fix: 'infrastructure',
   firstCheck: 'Check whether the balancer runs and listens at the declared address.',
   outranks: ['balancer-fails'],
@@ -201,7 +217,12 @@ export const balancerUnreachable = {
 
 export const balancerReturnsErrors = {
   id: 'balancer-returns-errors',
-  title: 'The balancer itself returns errors for some requests',
+  title: 'Some requests through the balancer get a gateway error',
+  likely: [
+    { cause: 'the balancer loses some connections to its upstreams', check: 'its error log has a line for each of these errors' },
+    PROXY_BEHIND_BALANCER,
+    EDGE_BEFORE_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',
@@ -210,20 +231,43 @@ export const balancerReturnsErrors = {
   outranks: ['balancer-fails'],
   variants: {
     'after-pauses': {
-      title: 'The balancer returns errors after pauses (stale connections)',
+      title: 'Requests through the balancer get a gateway error after pauses',
+      likely: [
+        {
+          cause: 'the balancer reuses connections that the nodes have closed',
+          check: 'its error log says that the upstream closed or reset the connection',
+        },
+        { cause: 'a firewall or NAT between them forgets idle connections', check: "compare its idle timeout with the balancer's" },
+      ],
       firstCheck: 'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
     },
     rejects: {
-      title: 'The balancer itself rejects some requests',
+      title: 'Some requests are rejected through the balancer only',
+      likely: [
+        { cause: 'a rule of the balancer rejects them', check: 'its access log shows them without an upstream' },
+        EDGE_BEFORE_BALANCER,
+        PROXY_BEHIND_BALANCER,
+      ],
       symptom: null,
       firstCheck:
         'Look for a rule of the balancer that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
     },
-    ejects: {
-      title: 'The balancer ejects nodes that are healthy',
-      firstCheck:
-        'Read why the balancer ejects nodes (health checks, outlier detection): the HTTP 500 of one failing provider counts against every node.',
+    'one-upstream': {
+      title: 'Some requests fail between the balancer and {suspect}',
+      firstCheck: "From the balancer's machine, send twenty requests to {suspect} at the address in the balancer's configuration.",
+      likely: [
+        {
+          cause: 'the balancer loses some connections to {suspect}',
+          check: "the balancer's error log has a line for each of these errors",
+        },
+        {
+          cause: 'a proxy at that address makes the errors, and the balancer passes them on',
+          check: "the balancer's access log shows the error as the upstream's status",
+        },
+      ],
     },
+    'no-upstream': { title: NO_UPSTREAM_TITLE, ...noUpstream },
+    'no-upstream-after-wait': { title: NO_UPSTREAM_TITLE, ...noUpstreamAfterWait },
     streams: { title: 'The balancer fails every stream, and passes other chats', symptom: null, firstCheck: STREAMS_CHECK },
   },
 } as const satisfies FindingDefinition;
@@ -241,7 +285,12 @@ export const balancerRateLimits = {
 
 export const balancerTimesOut = {
   id: 'balancer-times-out',
-  title: 'The balancer gives up before the nodes have responded',
+  title: 'Chats time out through the balancer before the nodes have responded',
+  likely: [
+    { cause: "the balancer's time limit for responses is too short", check: 'its error log reports a timeout for each of these chats' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',

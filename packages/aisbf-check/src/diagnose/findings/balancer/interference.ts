@@ -6,6 +6,7 @@ import { probeMisdelivery } from '../../describe/follow-up.js';
 import { isBalancerReach, isBalancerReads } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import type { FindingDefinition, Match } from '../definition.js';
+import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
 const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
@@ -23,7 +24,12 @@ const allowedOriginFacts = ({ failures }: Match) => [fact`Access-Control-Allow-O
 
 export const balancerDropsAuthorization = {
   id: 'balancer-drops-authorization',
-  title: 'The balancer drops the Authorization header',
+  title: 'Requests through the balancer lose their Authorization header',
+  likely: [
+    { cause: 'a rule of the balancer removes the header', check: 'search its configuration for Authorization' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: 'token-works-here-not-there',
@@ -82,7 +88,12 @@ export const balancerMisdeliversResponses = {
 
 export const balancerRepeatsChats = {
   id: 'balancer-repeats-chats',
-  title: 'The balancer repeats slow chat requests: they are executed twice',
+  title: 'Slow chats through the balancer are executed twice',
+  likely: [
+    { cause: 'the balancer retries a POST after a timeout', check: 'its access log shows two upstreams for one request' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: null,

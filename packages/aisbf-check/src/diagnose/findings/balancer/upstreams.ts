@@ -30,7 +30,14 @@ function unseenPercent(failures: readonly JudgedCase[]): number | undefined {
 
 export const balancerKeepsDeadNode = {
   id: 'balancer-keeps-dead-node',
-  title: 'The balancer still sends requests to {upstreams}, which is down',
+  title: 'Requests fail on {upstreams}, an undeclared upstream',
+  likely: [
+    {
+      cause: 'the upstream is a node that was removed, or a mistyped address',
+      check: "send GET / to it from the balancer's machine: it does not respond",
+    },
+    { cause: 'the upstream is a new node that fails', check: 'it responds, and its log shows the errors' },
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',
@@ -84,7 +91,15 @@ export const balancerUsesUnknownUpstream = {
 
 export const balancerMissesNode = {
   id: 'balancer-misses-node',
-  title: '{suspect} gets few or no requests from the balancer',
+  title: 'No request through the balancer was seen to reach {suspect}',
+  likely: [
+    { cause: '{suspect} is a backup, a canary, or marked down', check: "read its state and weight in the balancer's statistics" },
+    { cause: "{suspect} is missing in the balancer's list of upstreams", check: 'compare that list with the cluster file' },
+    {
+      cause: 'the upstream header gives {suspect} the name of another node',
+      check: 'the access log of {suspect} shows requests from the balancer',
+    },
+  ],
   severity: 'warning',
   layer: 'balancer',
   symptom: null,
@@ -99,15 +114,14 @@ export const balancerMissesNode = {
     comparable: (testCase, view) => !isOnUnreachableNode(view, testCase),
     suspects: ({ suspects }) => [balancerSuspect, ...suspects],
     facts: ({ failures }) => [
-      fact`${nodeNames(failures)} served none of ${listed(failures, 'requests')} requests through the balancer, and responds when probed directly`,
-      fact`if it gets any, it is less than ${unseenPercent(failures)} % of them`,
+      fact`none of ${listed(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
+      fact`if the responses identify their nodes correctly, it gets less than ${unseenPercent(failures)} % of the requests`,
     ],
     next: ({ view }) => probeBalancer(view, 2 * nodesOf(view).length + 2),
   },
   variants: {
     declared: {
       when: someFailureHas('standby', false),
-      title: 'The balancer sends no requests to {suspect}, which is healthy',
       severity: 'error',
       firstCheck: "Compare the balancer's list of upstreams with the cluster file: is {suspect} listed, and not marked down?",
     },

@@ -84,10 +84,25 @@ export const nodeUsesAnotherCache = {
     explains: (match) => [...effectsOfOtherPrefix(match), ...cacheReads(match)],
     facts: ({ failures }) => [
       fact`an entry written through ${nodeNames(failures)} is stored under ${listed(failures, 'foundUnder')}; the declared prefix is ${listed(failures, 'expectedPrefix')}` ??
-        fact`an entry written through ${nodeNames(failures)} is not in the declared Redis: the node caches in memory, in another database or on another server`,
+        fact`the entry for a chat through ${nodeNames(failures)} is not in the declared Redis under the expected key`,
     ],
   },
   variants: {
+    'no-entry': {
+      when: ({ failures }) => failures.every(failsWith('key-nowhere')),
+      title: 'Chats through {suspect} leave no expected entry in the shared cache',
+      likely: [
+        { cause: '{suspect} caches in memory, or not at all', check: 'its start log names the backend, or a fallback to memory' },
+        {
+          cause: '{suspect} uses another Redis server or database number',
+          check: "compare response_cache in its aisbf.json with another node's",
+        },
+        {
+          cause: 'a proxy in front of {suspect} changes chats, and so their cache keys',
+          check: '`redis-cli MONITOR` shows a write during a chat through it',
+        },
+      ],
+    },
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[responsePrefixSuspect]] },
     'unreadable-entries': {
       title: '{suspect} and the other nodes do not share cached responses',

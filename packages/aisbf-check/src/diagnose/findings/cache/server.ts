@@ -21,9 +21,17 @@ import { lateForStore, silentStore, untestedCache, waitingForStore } from '../..
 import { timedOut } from '../../facts/node-states.js';
 import { patternAt } from '../../facts/shown-patterns.js';
 import { isAccessError, isRedisClusterError, storeSaid } from '../../facts/store-errors.js';
-import type { FindingDefinition, Match } from '../definition.js';
+import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { someFailureHas } from '../match-queries.js';
 import { runRedisCli } from '../next-commands.js';
+
+const UNREACHABLE_CAUSES: Wording['likely'] = [
+  { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
+  {
+    cause: 'redis.url is wrong, or a firewall or tunnel fails for this machine only',
+    check: "`redis-cli PING` succeeds on a node's machine",
+  },
+];
 
 const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
 
@@ -85,7 +93,8 @@ export const cacheUnreachable = {
   },
   variants: {
     intermittent: {
-      title: 'The shared Redis is intermittently unreachable',
+      title: 'The shared Redis is intermittently unreachable from here',
+      likely: UNREACHABLE_CAUSES,
       firstCheck: 'Read the log of Redis: does it restart, run out of connections (maxclients), or close them?',
       detect: {
         component: 'redis',
@@ -106,6 +115,11 @@ export const cacheUnreachable = {
     'times-out': {
       when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'store-timeout')),
       title: 'The shared Redis times out',
+    },
+    'from-here': {
+      when: ({ view }) => lateForStore(view).length === 0,
+      title: 'The shared Redis is unreachable from here',
+      likely: UNREACHABLE_CAUSES,
     },
     'rejects-commands': {
       when: ({ failures }) => failures.some((testCase) => hasErrorClass(testCase, 'store-unready')),
@@ -251,8 +265,18 @@ export const cacheLosesKeys = {
     emptied: {
       when: someFailureHas('cause', 'emptied'),
       next: runRedisCli('CLIENT LIST'),
-      title: 'Another client empties the shared Redis',
-      firstCheck: 'Find who sends FLUSHDB or FLUSHALL: `redis-cli CLIENT LIST` names the last command and address of every client.',
+      title: 'The shared Redis loses keys while a client sends FLUSHDB or FLUSHALL',
+      likely: [
+        {
+          cause: 'that client flushes the database of the nodes',
+          check: '`CLIENT LIST` shows a flush command with the database number of redis.url',
+        },
+        {
+          cause: 'it flushes another database, and something else deletes the keys',
+          check: '`MONITOR` shows DEL or UNLINK for these keys',
+        },
+      ],
+      firstCheck: 'Run `redis-cli CLIENT LIST`: it names the address, database number and last command of every client.',
     },
     evicted: {
       when: someFailureHas('cause', 'evicted'),

@@ -62,13 +62,19 @@ const isAboutRedis = ({ failures }: Match): boolean => failures.some((testCase) 
 
 export const nodesAccountRejected = {
   id: 'nodes-account-rejected',
-  title: 'MySQL rejects the account that the nodes use',
+  title: 'Nodes cannot use MySQL, and their account cannot log in from here',
+  likely: [
+    { cause: "the account's password or grants have changed", check: "a login from a node's machine gets Access denied too" },
+    {
+      cause: 'the account is valid for the addresses of the nodes only, and they cannot reach MySQL',
+      check: "a login from a node's machine gets no connection",
+    },
+  ],
   severity: 'critical',
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    "Compare `database.mysql_user` and `mysql_password` in the nodes' aisbf.json with the account in MySQL: password, client host, expiry, lock.",
+  firstCheck: "From a node's machine, log in to MySQL with `database.mysql_user` and `mysql_password` of its aisbf.json.",
   outranks: ['no-node-reaches-database'],
   detect: {
     component: 'mysql',
@@ -134,6 +140,14 @@ export const nodesAccountRejected = {
       refinesWhen: (match) => quotedRejections(match).some(demandsTls),
       title: 'MySQL requires TLS, and the nodes connect without it',
       firstCheck: 'On the MySQL server, run `SELECT @@require_secure_transport` and look for `REQUIRE SSL` in `SHOW CREATE USER`.',
+    },
+    'locked-or-expired': {
+      refinesWhen: (match) =>
+        quotedRejections(match).some(
+          (testCase) => usesNodesAccount(testCase) && storeSaid(testCase, /account is locked|password has expired/i),
+        ),
+      title: 'The MySQL account of the nodes is locked or has expired',
+      firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for `database.mysql_user`, then unlock the account or renew its password.',
     },
     'since-restart': {
       // Nodes that cannot log in when they start fall back to files of their own.

@@ -1,10 +1,12 @@
 import { casesOf, failedWith, failsWith, hasCode, hasErrorClass, passed } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { counted, distinctValues, fact, factIf, nodeNames } from '../../describe/fact-text.js';
+import { probeIdentity } from '../../describe/follow-up.js';
 import { storeErrors } from '../../describe/store-text.js';
 import { hasNode, isOfCheck, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { isBlocked, withoutPeers } from '../../facts/consequences.js';
 import {
+  failedLookUps,
   failsLike,
   isErrorOfEveryNode,
   isServerError,
@@ -16,7 +18,7 @@ import {
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, storeSaid } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
-import type { FindingDefinition, Match } from '../definition.js';
+import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, cacheReads } from '../effects.js';
 import { runDoctor } from '../next-commands.js';
 
@@ -59,6 +61,20 @@ const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase
 
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
+function resendTokenProbe({ view, failures }: Match): string | undefined {
+  const { node, identity } = userTokenProbes(view, failures)[0]?.cell ?? {};
+  return node === undefined || identity === undefined ? undefined : probeIdentity(view, node, identity);
+}
+
+const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
+  { cause: 'a firewall, route or name lookup keeps the node from MySQL', check: "its log says Can't connect (error 2003)" },
+  {
+    cause: "MySQL rejects the node's account or address, or is at a connection limit",
+    check: 'its log has error 1045, 1130, 1040 or 1226',
+  },
+  { cause: 'the node fails in its own code or connection pool', check: 'its log has an exception that does not come from MySQL' },
+];
+
 export const databaseUnreachable = {
   id: 'database-unreachable',
   title: 'The shared MySQL is unreachable',
@@ -76,7 +92,7 @@ export const databaseUnreachable = {
       fact`probes of MySQL failed: ${storeErrors(failures)}`,
       usersWithoutMysql(view).length > 0
         ? 'requests of users fail on the nodes as well'
-        : 'nodes still serve users: the link from here to MySQL may be the cause',
+        : factIf(userTokenProbes(view, view.cells).some(passed), 'nodes still serve users: the link from here to MySQL may be the cause'),
       factIf(lateForStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
     ],
     next: runDoctor,
@@ -85,6 +101,21 @@ export const databaseUnreachable = {
     'times-out': {
       when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'store-timeout')),
       title: 'The shared MySQL times out',
+    },
+    'from-here': {
+      when: ({ view }) => failedLookUps(view).length === 0,
+      title: 'The shared MySQL is unreachable from here',
+      likely: [
+        {
+          cause: 'a firewall, tunnel or bind address keeps only this machine from MySQL',
+          check: "`mysqladmin ping` succeeds on a node's machine",
+        },
+        {
+          cause: 'mysql.url names another address than the nodes use, and nothing works there',
+          check: "compare it with mysql_host and mysql_port in a node's aisbf.json",
+        },
+        { cause: 'MySQL is down', check: "`mysqladmin ping` fails on a node's machine too" },
+      ],
     },
     'rejects-commands': {
       when: ({ failures }) => failures.some((testCase) => failedWith(testCase, 'query-failed') || hasErrorClass(testCase, 'store-unready')),
@@ -114,7 +145,8 @@ export const databaseUnreachable = {
 
 export const nodeCannotReachDatabase = {
   id: 'node-cannot-reach-database',
-  title: '{suspect} cannot reach the shared database, which other nodes reach',
+  title: '{suspect} fails requests that need the database; other nodes do not',
+  likely: FAILED_LOOK_UP_CAUSES,
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
@@ -143,12 +175,14 @@ export const nodeCannotReachDatabase = {
         'the database responds from here, and other nodes accept users',
       ];
     },
+    next: resendTokenProbe,
   },
 } as const satisfies FindingDefinition;
 
 export const noNodeReachesDatabase = {
   id: 'no-node-reaches-database',
-  title: 'No node can reach the shared database, which responds from here',
+  title: 'Every node fails requests that need MySQL, which responds from here',
+  likely: FAILED_LOOK_UP_CAUSES,
   severity: 'critical',
   layer: 'network',
   symptom: null,
@@ -184,6 +218,7 @@ export const noNodeReachesDatabase = {
           : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
       ];
     },
+    next: resendTokenProbe,
     comparedWith: 'same-checks',
   },
   values: { node: ({ nodes }) => nodes[0] },
@@ -192,7 +227,6 @@ export const noNodeReachesDatabase = {
       when: ({ view }) => !declaresNodesAccount(view),
       attribution: 'aliased',
       rivals: () => [[nodesAccountSuspect]],
-      title: 'No node can use the shared database, which responds from here',
       layer: 'database',
       firstCheck:
         'From the machine of {node}, log in to MySQL with the account of its aisbf.json. The error tells network, rejected account and connection limit apart.',

@@ -4,6 +4,7 @@ import { fact, fromFailures, listed, quantity } from '../../describe/fact-text.j
 import { failedLookUpsFact } from '../../describe/store-text.js';
 import { hasNode, isOfCheck } from '../../facts/case-kinds.js';
 import { effectsOfFailedLookUps, failedLookUps, isLate, silentStore } from '../../facts/look-ups.js';
+import { storeSaid } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
@@ -14,6 +15,10 @@ const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, '
 const isNodeDatabaseProof = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
 
 const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseState(testCase) && flag(testCase, 'readOnly');
+
+/** Errors 1226 and 1203 are about the limits of one account. The server's counter shows whether it refused others too. */
+const isLimitOfAccount = ({ failures }: Match): boolean =>
+  failures.every((testCase) => storeSaid(testCase, /has exceeded the|'max_user_connections'/) && count(testCase, 'refused') === 0);
 
 const mysqlSaid = (failures: readonly JudgedCase[]): string | undefined => fact`MySQL said: ${listed(failures, 'message')}`;
 
@@ -62,6 +67,28 @@ export const databaseConnectionLimit = {
       ];
     },
     comparedWith: 'same-checks',
+  },
+  values: { setting: fromFailures('setting') },
+  variants: {
+    account: {
+      when: isLimitOfAccount,
+      title: 'The MySQL account in {setting} has reached its own limit',
+      firstCheck: 'Run `SHOW CREATE USER` for that account, and compare the quoted limit with the connections that its clients open.',
+    },
+    'account-of-this-run': {
+      when: (match) =>
+        isLimitOfAccount(match) && !someFailureHas('setting', 'mysql.nodesAccount')(match) && failedLookUps(match.view).length === 0,
+      suspects: ({ failures }) => [settingSuspect(listed(failures, 'setting') ?? '')],
+      explains: ({ cases }) =>
+        cases.filter(
+          (testCase) =>
+            silentStore(testCase) === 'mysql' ||
+            isOfCheck(testCase, 'shared-database') ||
+            hasErrorClass(testCase, 'store-connection-limit'),
+        ),
+      severity: 'error',
+      fix: 'harness',
+    },
   },
 } as const satisfies FindingDefinition;
 

@@ -116,9 +116,19 @@ export const noNodeUsesTheDatabase = {
   variants: {
     copy: {
       when: ({ failures }) => failures.every(knowsOldTokens),
-      title: 'Every node uses a copy or a lagging replica of the shared database',
+      title: 'No node sees new rows of the declared database, only older ones',
+      likely: [
+        {
+          cause: 'the cluster file names a copy of the database that the nodes use',
+          check: 'new rows of real users are missing in the declared database',
+        },
+        {
+          cause: 'the nodes use a copy or a lagging replica',
+          check: "`SHOW REPLICA STATUS` on the nodes' database host shows a lag, or its newest rows are old",
+        },
+      ],
       firstCheck:
-        "Compare the address of the database in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` of the cluster file. If they differ, one is a replica or a copy: run `SHOW REPLICA STATUS` on both.",
+        "Compare the address of the database in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` of the cluster file.",
     },
     'account-unknown': {
       // Only the nodes' own account shows whether a second schema is the cause.

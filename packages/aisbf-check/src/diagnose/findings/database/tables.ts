@@ -1,14 +1,30 @@
-import { failedWith, hasCode, hasData, isNodesOwnError, nodesOf } from '../../../judge/result-queries.js';
+import { failedWith, hasCode, hasData, isNodesOwnError, isUser, nodesOf } from '../../../judge/result-queries.js';
+import { shellQuote } from '../../../model/shell-quote.js';
 import { counted, distinctValues, fact, fromFailures, listed, nodeNames } from '../../describe/fact-text.js';
+import { probeChat } from '../../describe/follow-up.js';
 import { hasNode } from '../../facts/case-kinds.js';
+import { exchangesWith } from '../../facts/gateway-responses.js';
 import { isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
 import { isOnOtherDatabase } from '../../facts/node-of-case.js';
 import { followsDatabase, refusedUser } from '../../facts/other-database.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
-import type { FindingDefinition } from '../definition.js';
+import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
+
+/** Sends a chat between two looks at the newest usage row. */
+function watchUsageRows({ view, failures }: Match): string | undefined {
+  const node = listed(failures, 'faultyNode') ?? nodesOf(view)[0] ?? '';
+  const chat = exchangesWith(view, node).find(
+    ({ request, http }) =>
+      request.chat !== undefined && http.status === 200 && request.bearer.kind === 'identity' && isUser(view, request.bearer.id),
+  );
+  const [table] = distinctValues(failures, 'tables');
+  if (chat === undefined || table === undefined) return undefined;
+  const newestRow = `mysql -e ${shellQuote(`SELECT * FROM ${table} ORDER BY id DESC LIMIT 1`)}`;
+  return `${newestRow}; ${probeChat(view, chat.request).replace(/; # .*$/, '')}; sleep 2; ${newestRow}; # with the options of mysql.url; a healthy node adds a row`;
+}
 
 export const databaseTableUnusable = {
   id: 'database-table-unusable',
@@ -42,7 +58,7 @@ export const databaseTableUnusable = {
       title: 'Completed chats leave no usage rows in MySQL',
       firstCheck:
         "Search a node's log for failed inserts into {tables}. Then run `SHOW TABLE STATUS`: is the table full, or its AUTO_INCREMENT at the limit?",
-      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode') },
+      detect: { component: 'mysql', codes: ['usage-lost'], where: (testCase) => !hasData(testCase, 'faultyNode'), next: watchUsageRows },
     },
   },
 } as const satisfies FindingDefinition;
@@ -60,6 +76,7 @@ export const nodeLosesUsageRows = {
     codes: ['usage-lost'],
     where: (testCase) => hasData(testCase, 'faultyNode'),
     suspects: faultyNode,
+    next: watchUsageRows,
   },
   values: { tables: fromFailures('tables') },
 } as const satisfies FindingDefinition;

@@ -9,9 +9,20 @@ import { areSpecificToNode } from '../../facts/node-comparisons.js';
 import { isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
 import { endsOf, isCutByOutage } from '../../facts/partial-failures.js';
-import type { FindingDefinition, Match } from '../definition.js';
+import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
 import { someFailureHas } from '../match-queries.js';
+
+const OUTAGE_CAUSES: Wording['likely'] = [
+  {
+    cause: 'the process ends or restarts: out of memory, a failing liveness probe, a crash',
+    check: '`journalctl -u UNIT`, `docker inspect` or `kubectl describe pod` shows it',
+  },
+  {
+    cause: 'a firewall, port forward or proxy in front rejects connections meanwhile',
+    check: 'the process is older than the run, and its log has only a gap',
+  },
+];
 
 const outagesIn = oncePer((view: RunView) => view.cells.filter((testCase) => dataIs(testCase, 'pattern', 'outages')));
 
@@ -61,7 +72,14 @@ export const nodeUnreachable = {
     },
     'hangs-up': {
       firstCheck:
-        'Something accepts connections at the address of {suspect} and closes them. Check whether the node runs behind that port forward, and what the listener expects (PROXY protocol, TLS).',
+        'Find what closes the connections to {suspect}: a port forward without a node behind it, a firewall, or a listener that expects PROXY protocol or TLS.',
+    },
+    unconfirmed: {
+      title: '{suspect} does not respond from here',
+      likely: [
+        { cause: '{suspect} is down, and the balancer avoids it', check: "the balancer's statistics show it as down" },
+        { cause: 'a firewall or route keeps only this machine from {suspect}', check: "send GET / to it from the balancer's machine" },
+      ],
     },
     'client-certificate': {
       title: '{suspect} requires a client certificate that this run lacks',
@@ -77,13 +95,16 @@ export const nodeUnreachable = {
 
 export const nodeComesAndGoes = {
   id: 'node-comes-and-goes',
-  title: { one: '{suspect} went down {times} times during the run', several: '{suspects} went down {times} times during the run' },
+  title: {
+    one: '{suspect} was unreachable {times} times during the run',
+    several: '{suspects} were unreachable {times} times during the run',
+  },
+  likely: OUTAGE_CAUSES,
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck:
-    'Look at the restarts of {suspects} and the reason of the last one: `journalctl -u UNIT`, `docker inspect`, `kubectl describe pod` (out of memory, failing liveness probe, crash).',
+  firstCheck: 'Check whether the process of {suspects} has restarted during the run, and why.',
   outranks: ['node-drops-connections', 'every-node-drops-connections'],
   detect: {
     component: 'node',
@@ -104,15 +125,18 @@ export const nodeComesAndGoes = {
   variants: {
     once: {
       when: wentDownOnce,
-      title: { one: '{suspect} went down during the run and came back', several: '{suspects} went down during the run and came back' },
+      title: { one: '{suspect} was unreachable for a part of the run', several: '{suspects} were unreachable for a part of the run' },
+      likely: OUTAGE_CAUSES,
     },
     'for-good': {
       when: (match) => wentDownOnce(match) && match.failures.some((testCase) => dataIs(testCase, 'isBack', false)),
-      title: { one: '{suspect} went down during the run', several: '{suspects} went down during the run' },
+      title: { one: '{suspect} became unreachable during the run', several: '{suspects} became unreachable during the run' },
+      likely: OUTAGE_CAUSES,
     },
     rolling: {
       when: isRollingUpdate,
-      title: 'An update is under way: {suspects} restarted in turn',
+      title: '{suspects} were unreachable in turn, as in an update',
+
       firstCheck:
         'Check whether a deployment is running. If it is, run again when it has finished; if not, look at the restarts of {suspects}.',
     },

@@ -46,7 +46,15 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
 
 export const nodeConfigDiffers = {
   id: 'node-config-differs',
-  title: '{suspect} is configured differently from the other nodes',
+  title: '{suspect} reports another configuration than the other nodes',
+  likely: [
+    { cause: 'a change was saved or deployed on some nodes only', check: 'compare the checksums of the files' },
+    {
+      cause: 'the files are equal, but some nodes were not restarted since they changed',
+      check: "compare each process's start time with the files' dates",
+    },
+    { cause: 'a cache in front of {suspect} serves old responses', check: 'look for the headers Age and X-Cache' },
+  ],
   severity: 'error',
   layer: 'node',
   symptom: 'change-not-visible',
@@ -54,7 +62,7 @@ export const nodeConfigDiffers = {
   firstCheck:
     "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart it after the change.",
   variants: {
-    'no-majority': { title: '{suspects} are configured differently, without a majority', firstCheck: NO_MAJORITY_CHECK },
+    'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_CHECK },
     'lacks-item': {
       title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
       firstCheck: COPY_CONFIGURATION_CHECK,
@@ -89,13 +97,23 @@ export const notAsDeclared = {
 
 export const nodeOfAnotherEnvironment = {
   id: 'node-of-another-environment',
-  title: '{suspect} is not a node of this cluster',
+  title: '{suspect} knows none of the declared tokens',
+  likely: [
+    { cause: 'the address of {suspect} leads to a node of another environment', check: "compare the body of GET / with another node's" },
+    {
+      cause: "{suspect} was started with another cluster's aisbf.json",
+      check: "compare its sections auth and database with another node's",
+    },
+    {
+      cause: 'a proxy in front of {suspect} replaces the Authorization header',
+      check: "send the request to the node's own port, on its machine",
+    },
+  ],
   severity: 'error',
   layer: 'node',
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
-  firstCheck:
-    "Find out who has the address of {suspect} now: DNS record, endpoints of the service, a reused pod or container address. If it is the right node, it was started with another cluster's aisbf.json.",
+  firstCheck: 'Find out who has the address of {suspect} now: DNS record, endpoints of the service, a reused pod or container address.',
   detect: {
     component: 'node',
     where: (testCase, view) => isUnknownToken(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase),
@@ -130,7 +148,7 @@ export const clockSkew = {
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Check whether time synchronisation (chrony, ntpd) runs on the machine of {suspects}.',
+  firstCheck: 'Check whether time synchronisation (chrony, ntpd) runs on the machine of {suspects}, and on that of any proxy in front.',
   detect: {
     component: 'node-or-store',
     codes: ['clock-skewed'],

@@ -191,6 +191,7 @@ export const nodeProxyReturnsErrors = {
     'every-node': {
       title: 'A firewall or proxy in front of all nodes returns errors',
       layer: 'network',
+      symptom: null,
       firstCheck:
         "Send one of the failing requests from an application's machine: if it passes there, a firewall blocks this machine or its requests. If not, read the log of what stands in front of the nodes.",
     },

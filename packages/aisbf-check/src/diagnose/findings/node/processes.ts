@@ -4,11 +4,14 @@ import type { PatternName } from '../../../model/pattern-name.js';
 import { sourcesIn } from '../../../patterns/sources.js';
 import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../describe/fact-text.js';
 import { probeTokenOften } from '../../describe/follow-up.js';
+import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { isOfCheck, isUnknownToken } from '../../facts/case-kinds.js';
 import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
 import { followsDatabase } from '../../facts/other-database.js';
+import { rejectsUsersByPath } from '../../facts/rejected-paths.js';
 import { seriesIn } from '../../facts/shown-patterns.js';
+import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.js';
 import { someFailureHas } from '../match-queries.js';
@@ -110,13 +113,19 @@ export const nodeHasSeveralProcesses = {
 
 export const nodeWorkersDiffer = {
   id: 'node-workers-differ',
-  title: { one: 'Part of {suspect} does not use the shared database', several: 'Parts of {suspects} do not use the shared database' },
+  title: { one: '{suspect} knows a user token only for some requests', several: '{suspects} know a user token only for some requests' },
+  likely: [
+    { cause: 'one worker fell back to SQLite, or uses another database', check: 'the start log of each process names its database' },
+    {
+      cause: 'a proxy spreads reads over a database and its lagging replica',
+      check: 'repeat `SELECT @@hostname` on new connections to the database host of aisbf.json',
+    },
+  ],
   severity: 'error',
   layer: 'database',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck:
-    'List the processes that serve the address of {suspects}: a worker or replica that was started at another time fell back to SQLite, or has another configuration.',
+  firstCheck: 'List the processes that serve the address of {suspects}, and compare their start times and start logs.',
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
@@ -128,6 +137,27 @@ export const nodeWorkersDiffer = {
     comparedWith: 'same-checks',
   },
   variants: {
+    'by-path': {
+      when: ({ view, failures, nodes }) =>
+        failures.every((testCase) => dataIs(testCase, 'differsIn', 'database')) && nodes.every((node) => rejectsUsersByPath(view, node)),
+      suspects: ({ suspects, isOnEveryNode }) => (isOnEveryNode ? [everything] : suspects),
+      next: () => undefined,
+      title: {
+        one: '{suspect} rejects user tokens on some paths only',
+        several: '{suspects} reject user tokens on some paths only',
+        all: 'Every node rejects user tokens on some paths only',
+      },
+      layer: 'auth',
+      symptom: 'token-works-here-not-there',
+      firstCheck: "Send a rejected request to a node's own port, on its machine.",
+      likely: [
+        {
+          cause: 'a proxy or sidecar replaces the Authorization header on these paths',
+          check: "the request succeeds on the node's own port",
+        },
+        { cause: 'a proxy sends these paths to another service or environment', check: "the request is missing in the node's access log" },
+      ],
+    },
     configuration: {
       when: someFailureHas('differsIn', 'configuration'),
       facts: shareOfResponses('know other global tokens, providers or rotations than the others do'),
@@ -139,7 +169,19 @@ export const nodeWorkersDiffer = {
     },
     errors: {
       when: someFailureHas('differsIn', 'errors'),
-      facts: shareOfResponses('to equal requests are errors of the server; no other node has any'),
+      facts: (match) => [
+        ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
+        ...errorsInTheirWords(match.view, match.cases.filter(failed)),
+      ],
+      firstCheck: 'Read the log of {suspects} at one of these errors.',
+      likely: [
+        {
+          cause: 'the node runs short of something: file descriptors, memory, database connections',
+          check: 'its log has the same exception for each error',
+        },
+        { cause: 'one of several workers is broken', check: 'all errors in the log come from one process id' },
+        { cause: 'a proxy in front makes the errors', check: "the failed requests are missing in the node's access log" },
+      ],
       title: {
         one: '{suspect} returns errors for some identical requests',
         several: '{suspects} return errors for some identical requests',

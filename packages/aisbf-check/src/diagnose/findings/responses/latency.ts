@@ -10,12 +10,17 @@ import { hasOneNode, isOnBrokenNode, nodePatternOf } from '../../facts/node-of-c
 import { timedOut } from '../../facts/node-states.js';
 import { failsAsWhole } from '../../facts/partial-failures.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
-import type { FindingDefinition, Match } from '../definition.js';
+import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, servedByNodes } from '../effects.js';
 import { someFailureHas } from '../match-queries.js';
 
 /** A delay below this makes only a warning, unless a declared limit is exceeded too. */
 const MIN_ERROR_DELAY_MS = 1000;
+
+const SLOW_NODE_CAUSES: Wording['likely'] = [
+  { cause: 'the machine of {suspect} is overloaded', check: "GET / is slow on the node's own machine too" },
+  { cause: 'the link to {suspect} is slow: a VPN, a proxy, another region', check: "GET / is fast on the node's own machine" },
+];
 
 const isLongDelay = (testCase: JudgedCase): boolean => count(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
 
@@ -44,7 +49,14 @@ const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some
 
 export const balancerSlow = {
   id: 'balancer-slow',
-  title: 'The balancer responds too slowly',
+  title: 'Responses through the balancer are too slow',
+  likely: [
+    {
+      cause: 'the balancer is overloaded, or waits for DNS, a node or its queue',
+      check: "GET / is slow on the balancer's own machine too",
+    },
+    { cause: 'the link from here to the balancer is slow', check: "GET / is fast on the balancer's own machine" },
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: null,
@@ -61,7 +73,8 @@ export const balancerSlow = {
   variants: {
     later: {
       when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReads),
-      title: 'The balancer responds much later than its nodes',
+      title: 'Responses come much later through the balancer than directly',
+
       severity: 'warning',
     },
     'new-connections': { when: someFailureHas('delay', 'slow-to-connect'), title: 'The balancer responds slowly on each new connection' },
@@ -70,10 +83,11 @@ export const balancerSlow = {
 
 export const nodeSlow = {
   id: 'node-slow',
-  title: '{suspect} responds too slowly',
+  title: '{suspect} responds too slowly from here',
   severity: 'error',
   layer: 'node',
-  symptom: 'every-other-request-fails',
+  symptom: null,
+  likely: SLOW_NODE_CAUSES,
   fix: 'infrastructure',
   firstCheck: "Compare the load of {suspect}'s machine and its round trip time with those of the other nodes.",
   detect: {
@@ -94,15 +108,14 @@ export const nodeSlow = {
     later: {
       when: ({ failures }) =>
         failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasData(testCase, 'delay')),
-      title: '{suspect} responds much later than the other nodes',
+      title: '{suspect} responds much later than the other nodes from here',
       severity: 'warning',
-      symptom: null,
+      likely: SLOW_NODE_CAUSES,
     },
     'long-responses': {
       when: someFailureHas('onLongResponses', true),
       title: 'Long responses of {suspect} arrive slowly',
       severity: 'warning',
-      symptom: null,
       firstCheck:
         'Measure the throughput between here and {suspect} (iperf3), and look for a limit of bandwidth, a full VPN or lost packets (`ip -s link`).',
     },
@@ -221,7 +234,14 @@ export const requestsDelayed = {
 
 export const nodeRequestsHang = {
   id: 'node-requests-hang',
-  title: '{suspect}: requests that need Redis hang',
+  title: '{suspect}: chats and listings of models hang',
+  likely: [
+    { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
+    {
+      cause: '{suspect} cannot reach any provider: DNS, outbound proxy, firewall',
+      check: "a request from its machine to a provider's endpoint hangs",
+    },
+  ],
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
@@ -248,7 +268,7 @@ export const nodeRequestsHang = {
       const lookUps = userTokenProbes(view, cases);
       return [
         fact`it accepted ${counted(chats, 'chat')} over ${listed(chats, providerOf)} and responded to none; every new connection was accepted`,
-        factIf(listingsHang(failures), 'its listings of models hang as well, so no single provider is the cause'),
+        factIf(listingsHang(failures), 'its listings of models hang as well'),
         factIf(lookUps.length > 0 && lookUps.every(passed), 'it looks users up, so the database is not the cause'),
       ];
     },

@@ -5,6 +5,7 @@ import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
 import { decisiveExchange } from '../../facts/gateway-responses.js';
 import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { resendChat } from '../next-commands.js';
 
@@ -34,12 +35,17 @@ function completeStream({ view, failures }: Match): readonly string[] {
 
 export const balancerBuffersStreams = {
   id: 'balancer-buffers-streams',
-  title: 'The balancer buffers streamed responses',
+  title: 'Streams through the balancer arrive all at once (buffered)',
+  likely: [
+    { cause: 'the balancer buffers or compresses responses', check: 'nginx does so unless it has `proxy_buffering off`' },
+    PROXY_BEHIND_BALANCER,
+    EDGE_BEFORE_BALANCER,
+  ],
   severity: 'warning',
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Turn response buffering off in the balancer's configuration (nginx: proxy_buffering off).",
+  firstCheck: 'Find the proxy on this path that buffers responses, starting with the balancer (nginx: proxy_buffering).',
   detect: {
     component: 'balancer',
     codes: ['buffered'],
@@ -89,7 +95,12 @@ export const nodeBuffersStreams = {
 
 export const balancerCutsStreams = {
   id: 'balancer-cuts-streams',
-  title: 'The balancer ends streamed responses too early',
+  title: 'Streams through the balancer end too early',
+  likely: [
+    { cause: 'a time or size limit of the balancer ends them', check: 'its log says which side closed the connection' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: null,

@@ -1,0 +1,18 @@
+import type { Responded } from '../../contracts/exchange.js';
+import { groupedBy, isUser } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { exchangesWith } from './gateway-responses.js';
+
+/** With two workers, so many equal requests all reach the same one in less than 1% of runs. */
+const MIN_REPEATS = 8;
+
+const isRejected = ({ reading }: Responded): boolean => reading.refusal === 'unknown-token';
+
+/** True if the path decides whether a node knows a user's token. If the worker decided, equal requests would get different responses. */
+export function rejectsUsersByPath(view: RunView, node: string): boolean {
+  const equalRequests = groupedBy(exchangesWith(view, node), ({ request: { method, path, bearer } }) =>
+    bearer.kind === 'identity' && isUser(view, bearer.id) ? JSON.stringify([method, path, bearer.id]) : undefined,
+  );
+  const rejected = [...equalRequests.values()].filter((exchanges) => exchanges.some(isRejected));
+  return rejected.every((exchanges) => exchanges.every(isRejected)) && rejected.some(({ length }) => length >= MIN_REPEATS);
+}

@@ -1,0 +1,37 @@
+import type { PossibleCause, Variant } from '../definition.js';
+
+/** Causes that several findings about the balancer share. Through its address, a run cannot tell it from a proxy before or behind it. */
+
+export const PROXY_BEHIND_BALANCER: PossibleCause = {
+  cause: 'a proxy between the balancer and the nodes does it',
+  check: "send the request from the balancer's machine to the upstream address in its configuration",
+};
+
+export const EDGE_BEFORE_BALANCER: PossibleCause = {
+  cause: 'a CDN, firewall or proxy in front of the balancer does it',
+  check: "send the request to the balancer on the balancer's own machine",
+};
+
+const FULL_QUEUE: PossibleCause = {
+  cause: "the balancer's connection limit is reached, and requests time out in its queue",
+  check: 'HAProxy logs the termination state sQ; compare `scur` with `slim` in `show stat`',
+};
+
+const EJECTED_NODES: PossibleCause = {
+  cause: 'the balancer has ejected the nodes',
+  check: 'its log says why; passive checks count the HTTP 500 of a failing provider against each node',
+};
+
+const NO_ROUTE: PossibleCause = {
+  cause: 'the balancer cannot connect to the nodes',
+  check: "send GET / from the balancer's machine to the upstream addresses in its configuration",
+};
+
+const NO_UPSTREAM_CHECK =
+  "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
+
+/** A balancer without a healthy node says so at once. */
+export const noUpstream: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
+
+/** An even wait before the error is a time limit: that of the queue, or that for connecting. */
+export const noUpstreamAfterWait: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
