@@ -152,6 +152,15 @@ describe('nodes that each have a rotation under another name', () => {
   });
 });
 
+it('two of five nodes with the same other endpoint are one finding', () => {
+  const drifted = nodes.slice(-2);
+  const otherEndpoint = patched(
+    to(drifted, ({ path }) => path === '/api/v1/providers'),
+    ({ body }) => ({ body: body.replaceAll('alpha.internal', 'old.internal') }),
+  );
+  expect(found([otherEndpoint], ['same-inventory'])).toEqual([{ id: 'node-config-differs', nodes: drifted }]);
+});
+
 describe.each([
   ['nowhere', []],
   ['under another prefix', ['aisbf:blue:response:endpoint:x']],

@@ -14,6 +14,12 @@ export const runRedisCli =
   ({ view }: Match): string =>
     redisCli(view, command);
 
+/** The statement must be free of characters that a shell expands in double quotes. */
+export const runMysql =
+  (statement: string, account = 'an administrator') =>
+  (): string =>
+    `mysql -e "${statement}"; # with the options of ${account}`;
+
 export function resendChat({ view, failures: [first] }: Match): string | undefined {
   const exchange = first && decisiveExchange(view, first);
   return exchange && probeChat(view, exchange.request);

@@ -1,6 +1,7 @@
 import { balancerShare, directCasesOn, failedWith, map, nodesOf, passed, responsesCase, servedNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { comparisonOf } from '../describe/balancer-text.js';
+import { probeBalancer } from '../describe/follow-up.js';
 import { isBlocked, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
@@ -43,6 +44,7 @@ function cannotReach(view: RunView): readonly Claim[] {
         ),
         ...comparisonOf(responses),
       ],
+      next: probeBalancer(view, 2 * nodes.length + 2),
       explains: [
         ...responsesFallTo(view, lost),
         ...lost.flatMap((node) => throughBalancer(view, node, unreached)),

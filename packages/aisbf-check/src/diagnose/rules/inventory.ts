@@ -5,15 +5,18 @@ import {
   directChatsOn,
   failed,
   failedWith,
+  groupedBy,
   isUser,
   nodesOf,
   passed,
   sameChatOnEachNode,
   text,
+  texts,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
+import { inFull } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
 import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
 import { openNodes } from '../facts/node-states.js';
@@ -71,19 +74,42 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
   ];
 }
 
-function aboutNode(view: RunView, node: string, red: readonly JudgedCase[], more: readonly JudgedCase[]): Claim {
-  const version = red.some(isVersion);
-  const missing = lacks(view, node);
+/** A node that differs from the rest: its failed comparisons, and those of other nodes that it accounts for. */
+interface Drift {
+  readonly node: string;
+  readonly differences: readonly JudgedCase[];
+  readonly alsoExplains: readonly JudgedCase[];
+}
+
+/** Nodes have the same key if they agree with each other in all that sets them apart. A comparison lists the nodes that share a value. */
+function groupKeyOf({ node, differences }: Drift): string {
+  const shared = differences.filter((testCase) => failedWith(testCase, 'differs'));
+  const isComparable = shared.length > 0 && shared.length === differences.length;
+  return JSON.stringify(
+    isComparable ? shared.map((testCase) => [testCase.cell.check, testCase.cell.part, texts(testCase, 'nodes')]) : node,
+  );
+}
+
+function aboutGroup(view: RunView, group: readonly Drift[]): Claim {
+  const nodes = group.map(({ node }) => node);
+  const red = group.flatMap(({ differences }) => differences);
+  const missing = unique(nodes.flatMap((node) => lacks(view, node)).flatMap(({ cell }) => cell.route ?? []));
+  const isOne = nodes.length === 1;
   return makeClaim('inventory', {
-    finding: { id: version ? 'node-other-version' : 'node-config-differs', variant: undefined },
-    suspects: [nodeSuspect(node)],
+    finding: { id: red.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
+    suspects: nodes.map(nodeSuspect),
     facts: [
-      `${node} differs in: ${partsOf(red).join(', ') || 'the routes it knows'}`,
-      ...(missing.length > 0
-        ? [`it alone does not know: ${unique(missing.flatMap((testCase) => testCase.cell.route ?? [])).join(', ')}`]
-        : []),
+      `${inFull(nodes)} ${isOne ? 'differs' : 'agree with each other, and differ from the rest'} in: ${partsOf(red).join(', ') || 'the routes it knows'}`,
+      ...(missing.length > 0 ? [`${isOne ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
     ],
-    explains: [...red, ...more, ...effectsOfDrift(view, node, red), ...responsesFallTo(view, [node])],
+    explains: [
+      ...group.flatMap(({ node, differences, alsoExplains }) => [
+        ...differences,
+        ...alsoExplains,
+        ...effectsOfDrift(view, node, differences),
+      ]),
+      ...responsesFallTo(view, nodes),
+    ],
   });
 }
 
@@ -150,7 +176,7 @@ export const inventory: Rule = {
     const open = red.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
     const declaredSo = asDeclared(view, red);
     const anchored = nodesOf(view).filter((node) => lacks(view, node).some(({ id }) => !ofGaps.has(id)));
-    const single = nodesOf(view).flatMap((node) => {
+    const drifts = nodesOf(view).flatMap((node): readonly Drift[] => {
       const own = red.filter(
         (testCase) => testCase.cell.node === node && !open.includes(testCase) && !declaredSo.includes(testCase) && hasPeer(view, testCase),
       );
@@ -158,9 +184,10 @@ export const inventory: Rule = {
       if (own.length === 0 && !settled) return [];
       // The declared release says which side of a disagreement about it is wrong.
       const named = own.some(otherThanDeclared) ? [...open.filter(isVersion), ...declaredSo] : [];
-      return [aboutNode(view, node, own, settled ? open.filter(didNotPass) : named)];
+      return [{ node, differences: own, alsoExplains: settled ? open.filter(didNotPass) : named }];
     });
-    return [...gaps, ...single, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
+    const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => aboutGroup(view, group));
+    return [...gaps, ...groups, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
   },
 };
 

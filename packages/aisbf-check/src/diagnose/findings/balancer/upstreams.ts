@@ -11,6 +11,8 @@ import { someFailureHas } from '../match-queries.js';
 
 const upstreamNames = ({ failures }: Match): string | undefined => listed(failures, (testCase) => Object.keys(map(testCase, 'upstreams')));
 
+const probeEveryUpstream = ({ view }: Match): string => probeBalancer(view, 2 * nodesOf(view).length + 2);
+
 const upstreamFacts = (match: Match) => [
   ...match.failures.flatMap(comparisonOf),
   fact`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
@@ -72,6 +74,7 @@ export const balancerUsesUnknownUpstream = {
     where: (testCase) => count(testCase, 'failed') === 0,
     explains: chatsLostToUpstream,
     facts: upstreamFacts,
+    next: probeEveryUpstream,
   },
   values: { upstreams: upstreamNames },
   variants: {
@@ -117,7 +120,7 @@ export const balancerMissesNode = {
       fact`none of ${listed(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
       fact`if the responses identify their nodes correctly, it gets less than ${unseenPercent(failures)} % of the requests`,
     ],
-    next: ({ view }) => probeBalancer(view, 2 * nodesOf(view).length + 2),
+    next: probeEveryUpstream,
   },
   variants: {
     declared: {

@@ -9,6 +9,7 @@ import { settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { areAllFailures, someFailureHas, someFailureIs } from '../match-queries.js';
+import { runMysql } from '../next-commands.js';
 
 const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
 
@@ -66,12 +67,14 @@ export const databaseConnectionLimit = {
         failedLookUpsFact(view),
       ];
     },
+    next: runMysql('SELECT user, host, command, time FROM information_schema.processlist ORDER BY user, host'),
     comparedWith: 'same-checks',
   },
   values: { setting: fromFailures('setting') },
   variants: {
     account: {
       when: isLimitOfAccount,
+      next: runMysql('SELECT user, host, max_connections, max_user_connections FROM mysql.user'),
       title: 'The MySQL account in {setting} has reached its own limit',
       firstCheck: 'Run `SHOW CREATE USER` for that account, and compare the quoted limit with the connections that its clients open.',
     },
@@ -148,6 +151,7 @@ export const databaseReadOnly = {
       ...effectsOfFailedLookUps(view),
     ],
     facts: ({ view, failures }) => [mysqlSaid(failures), failedLookUpsFact(view)],
+    next: runMysql('SELECT @@hostname, @@read_only', 'mysql.url'),
     comparedWith: 'same-checks',
   },
   variants: {
@@ -247,6 +251,7 @@ export const databaseTableLocked = {
       listed(failures.filter(failsWith('lock-released')), ({ verdict }) => verdict.reason) ?? 'other statements get a response from here',
       failedLookUpsFact(view),
     ],
+    next: runMysql('SHOW FULL PROCESSLIST'),
     comparedWith: 'same-checks',
   },
   values: { tables: fromFailures('tables') },

@@ -9,7 +9,13 @@ import { everything, nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads } from '../effects.js';
 import { areAllFailures } from '../match-queries.js';
+import { runMysql } from '../next-commands.js';
 import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
+
+const identifyServer = runMysql(
+  'SELECT @@hostname, @@port, @@read_only, DATABASE()',
+  "mysql.url, then with those of the node's aisbf.json",
+);
 
 const seesSeveralSchemas = (view: RunView): boolean => view.cells.some(failsWith('schema-visible-twice'));
 
@@ -63,6 +69,7 @@ export const nodeOnAnotherDatabase = {
   variants: {
     copy: {
       when: ({ failures }) => failures.every(knowsOldTokens),
+      next: identifyServer,
       title: '{suspect} uses a copy or a lagging replica of the shared database',
       firstCheck:
         "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
@@ -116,6 +123,7 @@ export const noNodeUsesTheDatabase = {
   variants: {
     copy: {
       when: ({ failures }) => failures.every(knowsOldTokens),
+      next: identifyServer,
       title: 'No node sees new rows of the declared database, only older ones',
       likely: [
         {

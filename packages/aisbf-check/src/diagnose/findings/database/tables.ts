@@ -12,6 +12,7 @@ import { nodesAccountSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
+import { runMysql } from '../next-commands.js';
 
 /** Sends a chat between two looks at the newest usage row. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
@@ -90,7 +91,7 @@ export const databaseLosesRows = {
   fix: 'infrastructure',
   firstCheck:
     'Find who deletes from user_api_tokens: a job that manages tokens as code, an event (`SHOW EVENTS`), a second primary behind the same address.',
-  detect: { component: 'mysql', codes: ['row-vanished'] },
+  detect: { component: 'mysql', codes: ['row-vanished'], next: runMysql('SHOW EVENTS; SHOW FULL PROCESSLIST') },
 } as const satisfies FindingDefinition;
 
 export const schemaBehind = {

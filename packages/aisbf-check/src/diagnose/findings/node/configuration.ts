@@ -46,7 +46,10 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
 
 export const nodeConfigDiffers = {
   id: 'node-config-differs',
-  title: '{suspect} reports another configuration than the other nodes',
+  title: {
+    one: '{suspect} reports another configuration than the other nodes',
+    several: '{suspects} report another configuration than the rest',
+  },
   likely: [
     { cause: 'a change was saved or deployed on some nodes only', check: 'compare the checksums of the files' },
     {
@@ -59,8 +62,7 @@ export const nodeConfigDiffers = {
   layer: 'node',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck:
-    "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart it after the change.",
+  firstCheck: "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart after the change.",
   variants: {
     'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_CHECK },
     'lacks-item': {
@@ -74,12 +76,15 @@ export const nodeConfigDiffers = {
 
 export const nodeOtherVersion = {
   id: 'node-other-version',
-  title: '{suspect} runs a different version than the other nodes',
+  title: {
+    one: '{suspect} runs a different version than the other nodes',
+    several: '{suspects} run a different version than the other nodes',
+  },
   severity: 'error',
   layer: 'node',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck: 'Install the version of the other nodes on {suspect} and restart it.',
+  firstCheck: 'Install the version of the other nodes on {suspect}, and restart.',
   variants: {
     'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_CHECK },
   },
