@@ -5,33 +5,14 @@ import { readWanted } from '../corpus/wanted.js';
 
 /** The diagnosis still states a false cause for these lookalikes. Remove a name when its finding is corrected, and never add one. */
 const KNOWN_FALSE_CAUSES: readonly string[] = [
-  'balancer-queue-is-full',
-  'cleanup-job-deletes-keys',
-  'cluster-file-names-restored-copy',
-  'firewall-keeps-this-machine-from-mysql',
-  'firewall-reloads-repeatedly',
-  'firewall-resets-this-machine',
-  'node-prints-debug-page',
-  'nodes-cut-off-from-mysql',
   'outbound-proxy-cannot-resolve',
   'outbound-proxy-fails-sometimes',
   'provider-path-is-wrong',
-  'reader-account-used-up-its-quota',
-  'service-port-proxies-buffer',
-  'service-port-proxy-fails',
-  'sidecar-adds-system-prompt',
-  'sidecar-caches-old-listings',
   'sidecar-strips-cookies',
-  'sidecars-replace-user-tokens',
   'sidecars-rewrite-username',
-  'slow-vpn-to-one-node',
-  'two-upstreams-share-a-name',
   'user-token-also-listed-as-global',
   'web-filter-returns-login-page',
 ];
-
-/** The diagnosis still accuses an innocent component for these. */
-const KNOWN_FALSE_ACCUSATIONS: readonly string[] = ['sidecars-replace-user-tokens'];
 
 const CORPUS = join(import.meta.dirname, '../../fixtures/corpus');
 // This test reads the stored results. tests/corpus/corpus.test.ts proves that the diagnosis still gives them.
@@ -50,6 +31,6 @@ test('no title or first check states the false cause of a lookalike, except the 
   expect(namesWith(/^(first check )?says /)).toEqual(KNOWN_FALSE_CAUSES);
 });
 
-test('no finding of a lookalike accuses an innocent component, except the known ones', () => {
-  expect(namesWith(/^accuses /)).toEqual(KNOWN_FALSE_ACCUSATIONS);
+test('no finding of a lookalike accuses an innocent component', () => {
+  expect(namesWith(/^accuses /)).toEqual([]);
 });

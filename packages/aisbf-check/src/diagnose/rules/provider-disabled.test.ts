@@ -46,3 +46,14 @@ describe('a provider that rests on one node, and fails through another', () => {
     expect(claimsOf(firstMs, secondMs)).toEqual([]);
   });
 });
+
+it('a cooldown after the calls of a node that reaches no provider accuses neither another node nor the provider', () => {
+  const edits = [
+    instead(http({ node: failing, chat: true }), answered(500, { detail: 'Connection error.' })),
+    instead(overAlpha(cooling), answered(503, { detail: 'Provider temporarily unavailable' })),
+    sentAt(cooling, () => RESTS_AT_MS),
+    sentAt(working, () => RESTS_AT_MS - 10),
+  ];
+  const { findings } = diagnosedRerun({ checks: checksNamed('node-health', 'route-matrix'), edits });
+  expect(findings.map(({ id }) => id)).toEqual(['node-completions-fail']);
+});
