@@ -1,4 +1,5 @@
 import { oncePer } from '../model/once.js';
+import { shortened } from '../model/shortened.js';
 import type { ChatMeaning, ResponseView } from './contract.js';
 import { meaningOfDetail } from './error-texts.js';
 import { readStream } from './event-stream.js';
@@ -158,4 +159,4 @@ export function meaningOfStream(response: ResponseView, mayEndEarly = false): Ch
   });
 }
 
-const firstLine = (text: string): string => (text.split('\n', 1)[0] ?? '').slice(0, 300);
+const firstLine = (text: string): string => shortened(text.split('\n', 1)[0] ?? '', 300);

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import type { HttpResponse } from '../model/observation.js';
+import { shortened } from '../model/shortened.js';
 import { responseView } from './http-response.js';
 
-/** The cause stands at the beginning of an error. */
-const MAX_CHARACTERS = 300;
+/** So much of the beginning and of the end of a long error is kept. */
+const [HEAD, TAIL] = [300, 200];
 /** More than the markup before the first words of any page. */
 const MAX_READ = 200_000;
 
@@ -18,5 +19,5 @@ const jsonError = z.union([
 export function wordsIn(http: HttpResponse): string {
   const [, title] = /<title>([^<]+)<\/title>/i.exec(http.body) ?? [];
   const text = title ?? jsonError.safeParse(responseView(http).json).data ?? http.body.slice(0, MAX_READ).replace(/<[^<>]*>/g, ' ');
-  return text.slice(0, MAX_READ).replace(/\s+/g, ' ').trim().slice(0, MAX_CHARACTERS);
+  return shortened(text.slice(0, MAX_READ).replace(/\s+/g, ' ').trim(), HEAD + TAIL, HEAD);
 }

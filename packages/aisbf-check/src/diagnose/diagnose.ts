@@ -9,6 +9,7 @@ import { decisiveRequest } from './describe/decisive-request.js';
 import { evidenceOf } from './describe/evidence.js';
 import { failedRequest } from './describe/failed-request.js';
 import { observedSymptom } from './describe/observed-symptom.js';
+import { withQuotedError } from './describe/quoted-error.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
@@ -130,7 +131,9 @@ export function diagnoseFully(
   const findings = applyWaivers(
     view.ctx.cluster,
     [
-      ...claims.map((claim) => findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, claim)))),
+      ...claims.map((claim) =>
+        findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, withQuotedError(builtIn, claim)))),
+      ),
       ...coverageFindingsOf(view),
     ],
     now,

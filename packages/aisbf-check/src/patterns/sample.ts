@@ -2,6 +2,7 @@ import type { Exchange } from '../contracts/exchange.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
+import { shortened } from '../model/shortened.js';
 import type { Span } from './moments.js';
 
 /** An exchange with any component, as patterns see it. */
@@ -48,7 +49,7 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
 ];
 
 const saidIn = ({ lost, reading }: Exchange): string =>
-  lost === undefined ? `HTTP ${reading.status} "${reading.words.slice(0, MAX_QUOTATION)}"` : `no response (${lost})`;
+  lost === undefined ? `HTTP ${reading.status} "${shortened(reading.words, MAX_QUOTATION)}"` : `no response (${lost})`;
 
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;

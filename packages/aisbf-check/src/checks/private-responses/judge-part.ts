@@ -3,6 +3,7 @@ import { areClosedInFront, type Exchange, httpExchanges, type Responded } from '
 import { httpResponseOf } from '../../contracts/http-response.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { Bearer } from '../../model/probe-request.js';
+import { shortened } from '../../model/shortened.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observeAll } from '../core/judging.js';
@@ -74,7 +75,7 @@ function* judgeRound(ctx: CheckContext, { subject, own, foreign }: Round): Judgi
   const replaced = unearned.filter(({ request }) => request.bearer.kind !== 'none');
   const [page] = successesIn(httpExchanges(owners)).length === owned.length ? replaced : [];
   if (page !== undefined) {
-    const got = `HTTP ${page.http.status} "${page.reading.words.slice(0, 80)}"`;
+    const got = `HTTP ${page.http.status} "${shortened(page.reading.words, 80)}"`;
     return fail('error-replaced', `every node rejects GET ${path} of ${nameOf(page.request.bearer)}; the balancer returns ${got}`, [
       page.request.key,
     ]);

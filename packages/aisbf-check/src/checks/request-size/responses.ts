@@ -3,6 +3,7 @@ import { httpResponseOf, responseView } from '../../contracts/http-response.js';
 import { readResponse } from '../../contracts/reading.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
+import { shortened } from '../../model/shortened.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { unknown } from '../core/results.js';
 
@@ -57,6 +58,6 @@ export function isRead(observation: Observation): boolean {
 
 export function wordsOf(observation: Observation): string {
   const { status, words } = readResponse(observation.question, observation.outcome);
-  if (status !== undefined) return `HTTP ${status} ${words.slice(0, 80)}`.trim();
+  if (status !== undefined) return `HTTP ${status} ${shortened(words, 80)}`.trim();
   return observation.outcome.kind === 'unanswered' ? `no response (${observation.outcome.class})` : 'not sent';
 }

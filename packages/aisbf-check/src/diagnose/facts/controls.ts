@@ -11,10 +11,12 @@ import {
   text,
   unique,
 } from '../../judge/result-queries.js';
-import type { RunView } from '../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
+import { classifyError, errorTextOf, quotedStatusIn } from './error-classes.js';
+import { decisiveExchange } from './gateway-responses.js';
 
 /** One direct ask of one provider through one node, from a test case of its own or as a control for a rotation. */
 export interface Control {
@@ -79,17 +81,29 @@ export type ProviderCode = (typeof blames)[number];
 
 export const isProviderCode = (code: string): code is ProviderCode => blames.some((one) => one === code);
 
+/** True if the response quotes a provider's status, or says why the call to it failed. */
+function quotesProvider(view: RunView, chat: JudgedCase): boolean {
+  const exchange = decisiveExchange(view, chat);
+  if (exchange?.reading.author !== 'provider') return false;
+  const words = errorTextOf(exchange);
+  return quotedStatusIn(words) > 0 || classifyError(words) !== undefined || words === 'Connection error.';
+}
+
 /**
  * Identities that fail at every chat, over several providers, while others complete some: what is wrong is theirs, and says nothing of a provider.
- * Users count together, for the database stands between all of them and every provider.
+ * Users count together, for the database stands between all of them and every provider. That does not hold if each error is one of a
+ * provider that serves nobody.
  */
 const withoutAnyChat = oncePer((view: RunView): ReadonlySet<string> => {
   const chats = directChats(view).filter((testCase) => judged(testCase) && testCase.cell.identity !== undefined);
   const passing = new Set(chats.filter(passed).map(({ cell }) => cell.identity));
+  const working = new Set(chats.filter(passed).flatMap(providersOf));
+  const isOfProviders = (id: string): boolean =>
+    chats.every((chat) => chat.cell.identity !== id || (quotesProvider(view, chat) && !providersOf(chat).some((one) => working.has(one))));
   const failing = unique(chats.flatMap(({ cell }) => cell.identity ?? [])).filter((id) => !passing.has(id));
   const overSeveral = (ids: readonly string[]): boolean =>
     new Set(chats.filter(({ cell }) => ids.includes(cell.identity ?? '')).flatMap(providersOf)).size > 1;
-  if (passing.size === 0) return new Set();
+  if (passing.size === 0 || failing.every(isOfProviders)) return new Set();
   const users = failing.filter((id) => isUser(view, id));
   const isEveryUser = users.length > 1 && ![...passing].some((id) => isUser(view, id)) && overSeveral(users);
   return new Set([...(isEveryUser ? users : []), ...failing.filter((id) => overSeveral([id]))]);

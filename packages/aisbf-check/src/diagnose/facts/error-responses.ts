@@ -2,9 +2,11 @@ import { maxBy } from 'es-toolkit';
 import type { Responded } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { shortened } from '../../model/shortened.js';
+import { errorTextOf, prevailingClass } from './error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
-const MAX_QUOTATION_LENGTH = 80;
+const MAX_QUOTATION_LENGTH = 160;
 
 /** UTF-8 decoding puts this character in the place of bytes that are no text. */
 const REPLACEMENT_CHARACTER = '\ufffd';
@@ -15,23 +17,28 @@ const GZIP_SIGNATURE = '\u001f\ufffd\u0008';
 export interface QuotedResponse {
   readonly status: number;
   readonly body: 'text' | 'empty' | 'binary' | 'compressed';
-  /** The beginning of what it says, if the body is text. */
+  /** What it says, if the body is text. */
   readonly quotation?: string;
   readonly server: string | undefined;
 }
 
-function quote({ http: { status, body, headers }, reading }: Responded): QuotedResponse {
+function quote(exchange: Responded): QuotedResponse {
+  const { status, body, headers } = exchange.http;
   const response = { status, server: headers['server'] };
   if (body.startsWith(GZIP_SIGNATURE)) return { ...response, body: 'compressed' };
   // A single replacement character may be a character that was cut in two.
   if (body.slice(0, MAX_QUOTATION_LENGTH).split(REPLACEMENT_CHARACTER).length > 2) return { ...response, body: 'binary' };
-  const quotation = reading.words.slice(0, MAX_QUOTATION_LENGTH);
+  const quotation = shortened(errorTextOf(exchange), MAX_QUOTATION_LENGTH);
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
 
-/** The response that came most often, and how often it came. Of equally frequent ones, the earliest is taken. */
+/**
+ * The response that came most often, and how often it came. Errors that name a cause go before vague ones. Of equally frequent responses, the
+ * earliest is taken.
+ */
 export function mostFrequentResponse(exchanges: readonly Responded[]): (QuotedResponse & { readonly count: number }) | undefined {
-  const groups = groupedBy(exchanges.map(quote), (response) => JSON.stringify(response));
+  const telling = prevailingClass(exchanges)?.errors ?? exchanges;
+  const groups = groupedBy(telling.map(quote), (response) => JSON.stringify(response));
   const largest = maxBy([...groups.values()], (group) => group.length);
   return largest?.[0] && { ...largest[0], count: largest.length };
 }
@@ -40,5 +47,7 @@ export function mostFrequentResponse(exchanges: readonly Responded[]): (QuotedRe
 export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly Responded[] =>
   cases.flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);
-    return exchange !== undefined && (exchange.http.status >= 300 || hasCode(testCase, 'garbage')) ? exchange : [];
+    if (exchange === undefined) return [];
+    const isError = exchange.http.status >= 300 || hasCode(testCase, 'garbage') || exchange.reading.meaning.lastError !== undefined;
+    return isError ? exchange : [];
   });

@@ -91,3 +91,10 @@ export function stateOn(listings: NodeListings, item: ConfigItem): 'usable' | 'l
   if (!listings.ids[item.kind].includes(item.id)) return 'missing';
   return item.kind === 'provider' ? 'usable' : 'listed';
 }
+
+/** The kinds of which no node that served its public page lists a single item. */
+export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][] {
+  const pages = nodeListings(view).flatMap(({ ids }) => ids ?? []);
+  const kinds = ['provider', 'rotation', 'autoselect'] as const;
+  return pages.length === 0 ? [] : kinds.filter((kind) => pages.every((ids) => ids[kind].length === 0));
+}

@@ -3,6 +3,7 @@ import type { Exchange, Responded } from '../../contracts/exchange.js';
 import { groupedBy, nodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
+import { quotedStatusIn } from './error-classes.js';
 import { exchangesWith } from './gateway-responses.js';
 import { sickNodes } from './node-states.js';
 
@@ -28,15 +29,20 @@ export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.c
 export const failedCallsTo = (view: RunView, provider: string): readonly Responded[] =>
   callsTo(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
-/** How the clients in a node quote a provider's status: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
-const STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
+export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
 
-export const providerStatusOf = ({ reading }: Exchange): number => Number(STATUS.exec(reading.meaning.detail)?.[1] ?? 0);
+/** The status of the provider that all of these failures quote. */
+export function commonStatusOf(failures: readonly Exchange[]): number | undefined {
+  const [status, ...others] = unique(failures.map(providerStatusOf));
+  return status !== 0 && others.length === 0 ? status : undefined;
+}
 
 /** Causes that no waiting ends, by the provider's own status or words. */
 const CAUSES = [
   { id: 'quota', status: 402, words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance/i },
-  { id: 'model', status: 404, words: /model_not_found|model\b.{0,80}\b(not found|does not exist|decommissioned|deprecated|retired)/i },
+  { id: 'model', words: /model_not_found|model\b.{0,80}\b(not found|does not exist|decommissioned|deprecated|retired)/i },
+  // A wrong path gets the same status as an unknown model.
+  { id: 'not-found', status: 404 },
   { id: 'key', status: 401, words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key/i },
   {
     id: 'forbidden',
@@ -48,9 +54,20 @@ const CAUSES = [
 /** What all of these failures say; undefined where they name no cause. */
 export const causeIn = (failures: readonly Exchange[]): (typeof CAUSES)[number]['id'] | undefined =>
   CAUSES.find(
-    ({ status, words }) =>
-      failures.length > 0 && failures.every((one) => providerStatusOf(one) === status || words.test(one.reading.words)),
+    (cause) =>
+      failures.length > 0 &&
+      failures.every(
+        (call) =>
+          ('status' in cause && providerStatusOf(call) === cause.status) || ('words' in cause && cause.words.test(call.reading.words)),
+      ),
   )?.id;
 
 export const modelsOf = (calls: readonly Responded[]): readonly string[] =>
   unique(calls.flatMap(({ request: { body } }) => (isPlainObject(body) ? String(body['model']) : [])));
+
+/** True if a user has configured this provider. It is then a row in MySQL, and no entry of the nodes' providers.json. */
+export const isUsersProvider = ({ ctx: { cluster, contract } }: RunView, provider: string): boolean =>
+  cluster.routes.some(({ model }) => {
+    const named = contract.parseModel(model);
+    return named?.kind === 'user-provider' && named.id === provider;
+  });

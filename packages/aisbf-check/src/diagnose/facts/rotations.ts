@@ -1,6 +1,6 @@
 import type { Member } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
-import { directChats, failed, failedWith, providersOf, text, texts } from '../../judge/result-queries.js';
+import { directChats, failed, failedWith, providersOf, text, texts, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
 /** Rotations as the nodes themselves list them, over all nodes that did; one entry for each node that lists one. */
@@ -38,6 +38,15 @@ export const routesGoOn = (view: RunView, provider: string, broken: ReadonlySet<
   directChats(view)
     .filter((cell) => providersOf(cell).includes(provider))
     .every((cell) => !failed(cell) && respondersOf(cell).some((other) => other !== provider && !broken.has(other)));
+
+/** The declared routes whose chats only broken providers can serve. */
+export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
+  unique(
+    directChats(view).flatMap((chat) => {
+      const responders = respondersOf(chat);
+      return responders.length > 0 && responders.every((provider) => broken.has(provider)) ? (chat.cell.route ?? []) : [];
+    }),
+  );
 
 /**
  * Whether routes go on without a provider: some rotation holds it, every rotation that does keeps another member that works, and no

@@ -2,6 +2,20 @@ import type { FindingDefinition } from './definition.js';
 
 const PAIR_CHECK = 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.';
 
+/** The nodes failed with an exception of their own. The suspect then only says which requests run into it. */
+const SERVER_ERROR = {
+  layer: 'node',
+  symptom: null,
+  likely: [
+    {
+      cause: "The last deployment broke the nodes' code or a library",
+      check: 'the traceback names a package; compare the image with the one before',
+    },
+    { cause: 'These requests meet a setting or row that the code cannot use', check: 'the traceback names a key, a file or a table' },
+  ],
+  firstCheck: "Read the traceback of one such request in a node's log. Then look at what was last deployed, migrated or configured.",
+} as const;
+
 export const failuresCorrelateWithEntry = {
   id: 'failures-correlate-with-entry',
   title: 'Failures correlate with {suspect}',
@@ -17,6 +31,7 @@ export const failuresCorrelateWithEntry = {
         'Send a request with {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithIdentity = {
@@ -25,9 +40,10 @@ export const failuresCorrelateWithIdentity = {
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
-  fix: 'credentials',
+  fix: null,
   firstCheck: 'Send one failed request with identity {suspect} by hand, then with another identity, and compare the responses.',
   variants: {
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error for requests of {suspect}' },
     tied: {
       title: {
         one: 'Failures correlate with identity {suspect} (or {rivals})',
@@ -37,6 +53,7 @@ export const failuresCorrelateWithIdentity = {
         'Send a request with identity {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithNode = {
@@ -48,6 +65,10 @@ export const failuresCorrelateWithNode = {
   fix: 'infrastructure',
   firstCheck: 'Send one failed request with node {suspect} by hand, then with another node, and compare the responses.',
   variants: {
+    'server-error': {
+      likely: SERVER_ERROR.likely,
+      firstCheck: 'Read the traceback of one such request in the log of {suspect}. Then look at what was last changed there.',
+    },
     tied: {
       title: {
         one: 'Failures correlate with node {suspect} (or {rivals})',
@@ -57,6 +78,7 @@ export const failuresCorrelateWithNode = {
         'Send a request with node {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithPair = {
@@ -68,22 +90,24 @@ export const failuresCorrelateWithPair = {
   fix: 'infrastructure',
   firstCheck: 'Send one failed request {pair} by hand. Then change one of the two, and compare the responses.',
   variants: {
+    'server-error': SERVER_ERROR,
     tied: { title: 'Requests fail {pair}', firstCheck: PAIR_CHECK },
-    identity: { layer: 'auth', symptom: 'token-works-here-not-there', fix: 'credentials' },
+    identity: { layer: 'auth', symptom: 'token-works-here-not-there', fix: null },
     'identity-tied': {
       title: 'Requests fail {pair}',
       layer: 'auth',
       symptom: 'token-works-here-not-there',
-      fix: 'credentials',
+      fix: null,
       firstCheck: PAIR_CHECK,
     },
-    route: { layer: 'route', symptom: null, fix: 'route-policy' },
-    'route-tied': { title: 'Requests fail {pair}', layer: 'route', symptom: null, fix: 'route-policy', firstCheck: PAIR_CHECK },
-    provider: { layer: 'provider', symptom: null, fix: 'route-policy' },
-    'provider-tied': { title: 'Requests fail {pair}', layer: 'provider', symptom: null, fix: 'route-policy', firstCheck: PAIR_CHECK },
+    route: { layer: 'route', symptom: null, fix: null },
+    'route-tied': { title: 'Requests fail {pair}', layer: 'route', symptom: null, fix: null, firstCheck: PAIR_CHECK },
+    provider: { layer: 'provider', symptom: null, fix: null },
+    'provider-tied': { title: 'Requests fail {pair}', layer: 'provider', symptom: null, fix: null, firstCheck: PAIR_CHECK },
     vantage: { layer: 'network', symptom: null },
     'vantage-tied': { title: 'Requests fail {pair}', layer: 'network', symptom: null, firstCheck: PAIR_CHECK },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithProvider = {
@@ -92,9 +116,10 @@ export const failuresCorrelateWithProvider = {
   severity: 'error',
   layer: 'provider',
   symptom: null,
-  fix: 'route-policy',
+  fix: null,
   firstCheck: 'Send one failed request with provider {suspect} by hand, then with another provider, and compare the responses.',
   variants: {
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error in chats over {suspect}' },
     tied: {
       title: {
         one: 'Failures correlate with provider {suspect} (or {rivals})',
@@ -104,6 +129,7 @@ export const failuresCorrelateWithProvider = {
         'Send a request with provider {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithRoute = {
@@ -112,9 +138,10 @@ export const failuresCorrelateWithRoute = {
   severity: 'error',
   layer: 'route',
   symptom: null,
-  fix: 'route-policy',
+  fix: null,
   firstCheck: 'Send one failed request with route {suspect} by hand, then with another route, and compare the responses.',
   variants: {
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on route {suspect}' },
     tied: {
       title: {
         one: 'Failures correlate with route {suspect} (or {rivals})',
@@ -124,6 +151,7 @@ export const failuresCorrelateWithRoute = {
         'Send a request with route {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithStore = {
@@ -139,6 +167,7 @@ export const failuresCorrelateWithStore = {
     redis: { layer: 'cache' },
     'redis-tied': { title: 'Failures correlate with {suspect} (or {rivals})', layer: 'cache' },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithVantage = {
@@ -165,10 +194,15 @@ export const everythingFails = {
   id: 'everything-fails',
   title: 'Every test case of {checks} fails',
   severity: 'error',
-  layer: 'network',
+  layer: null,
   symptom: null,
-  fix: 'infrastructure',
+  fix: null,
   firstCheck: 'Send one of the failing probes of {checks} by hand and read the whole response.',
+  variants: {
+    'no-response': { layer: 'network', fix: 'infrastructure' },
+    'server-error': SERVER_ERROR,
+  },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const unattributed = {
@@ -182,6 +216,7 @@ export const unattributed = {
   variants: {
     'one-failure': { title: '1 failure in {checks} does not correlate with any component' },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const requestsFail = {
@@ -210,4 +245,5 @@ export const requestsFail = {
     'by-rate': { firstCheck: 'Look for a rate limit at {suspect}, or in a firewall on the link to it.' },
     'after-idling': { firstCheck: 'Compare the idle timeouts at both ends of the link to {suspect}.' },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;

@@ -77,7 +77,7 @@ export interface Condition {
   /** A node counts for "every node" only if one of its test cases satisfies this. Default: all nodes count. */
   readonly comparable?: CasePredicate;
   /** Failures for which this returns different values become different findings. */
-  readonly splitBy?: (testCase: JudgedCase) => unknown;
+  readonly splitBy?: (testCase: JudgedCase, view: RunView) => unknown;
   /** Whether several components make one finding. Default: true if the title has a form for several. */
   readonly combine?: boolean;
 }
@@ -119,6 +119,8 @@ export interface FindingDefinition extends Wording {
   /** The values of the placeholders, for findings that `detect` makes. Rules pass their own values. */
   readonly values?: Readonly<Record<string, (match: Match) => string | undefined>>;
   readonly variants?: Readonly<Record<string, Variant>>;
+  /** True if the finding proves no cause. The class of the errors that it rests on then chooses its first check. */
+  readonly followsQuotedError?: true;
   /** The ids of findings over which this one is preferred where both explain the same failures. */
   readonly outranks?: readonly string[];
 }

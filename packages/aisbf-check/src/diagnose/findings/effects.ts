@@ -1,4 +1,4 @@
-import { count, failed, failsWith, servedNode } from '../../judge/result-queries.js';
+import { count, failed, failsWith, hasCode, providersOf, servedNode } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { isThroughBalancer } from '../facts/case-kinds.js';
 import {
@@ -42,6 +42,15 @@ export const balancedReads = ({ view, nodes }: Match): readonly JudgedCase[] => 
 
 /** The cache reads that depended on a write through one of the nodes. */
 export const cacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => readsFrom(view, nodes);
+
+/** A call that fails on one node starts a cooldown of that provider on all nodes, so their chats over it have no result. */
+export function cooldownsStarted({ view, failures }: Match): readonly JudgedCase[] {
+  const providers = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
+  const isCooling = (testCase: JudgedCase): boolean =>
+    hasCode(testCase, 'in-cooldown') && providersOf(testCase).some((provider) => providers.includes(provider));
+  const cooling = view.cells.filter(isCooling).flatMap(providersOf);
+  return view.cells.filter((testCase) => isBlocked(testCase) && providersOf(testCase).some((provider) => cooling.includes(provider)));
+}
 
 /** Streams that only looked buffered, because the suspects hold every response for longer than a stream lasts. */
 export const heldStreams = ({ failures, cases }: Match): readonly JudgedCase[] =>

@@ -133,23 +133,36 @@ export const everyChatFails = {
   id: 'every-chat-fails',
   title: 'Every chat fails on every node and provider',
   severity: 'critical',
-  layer: 'network',
+  layer: null,
   symptom: null,
-  fix: 'infrastructure',
-  firstCheck:
-    "From a node's machine, connect to the endpoint of a provider: name lookup, proxy, firewall, certificates. A broken outbound network is more likely than all providers down at once.",
+  fix: null,
+  likely: [
+    { cause: "The nodes' outbound proxy or firewall fails the calls", check: "curl to a provider fails from a node's machine only" },
+    { cause: 'The last deployment broke providers.json or a library', check: "curl succeeds there, and the node's log has the error" },
+    { cause: 'A gateway that all providers share fails', check: 'their endpoints name the same host' },
+  ],
+  firstCheck: "From a node's machine, send one request to the endpoint of a provider, and read the whole response.",
   variants: {
+    'no-connection': { fix: 'infrastructure' },
+    'api-key': { layer: 'provider', fix: 'credentials' },
     hangs: {
       title: 'Every chat hangs or takes too long on every node and provider',
+      fix: 'infrastructure',
+      likely: [
+        { cause: 'The nodes wait for Redis', check: "`redis-cli PING` hangs on a node's machine" },
+        { cause: 'A firewall or proxy drops their calls to providers', check: "curl to a provider hangs on a node's machine" },
+      ],
       firstCheck:
         "From a node's machine, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
     },
     'server-error': {
       title: 'Every chat fails with a server error on every node and provider',
       layer: 'node',
+      fix: 'infrastructure',
       firstCheck: "Read a node's log for the error of one such chat; compare what was deployed or migrated last.",
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const vantageCannotReach = {

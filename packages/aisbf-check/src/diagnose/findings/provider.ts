@@ -3,15 +3,31 @@ import type { FindingDefinition } from './definition.js';
 const LINK_CHECK =
   'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
 
+/** A title that says what happens to the calls. It leaves open whether they reached the provider. */
+const callsToProvider = <const Outcome extends string>(outcome: Outcome) =>
+  ({ one: `Calls to provider {suspect} ${outcome}`, several: `Calls to {suspects} ${outcome}` }) as const;
+
+const ENDPOINT_CHECK = "From a node's machine, send one request to the endpoint of {suspects}, and read the whole response.";
+
+const CAUSES_OF_FAILED_CALLS = [
+  { cause: 'The provider has an outage, or rejects the request', check: 'the request fails from other networks too; see its status page' },
+  { cause: "The nodes' outbound proxy or firewall fails these calls", check: 'the request succeeds from a machine in another network' },
+  { cause: 'Its endpoint or type is configured wrongly', check: "compare them with the provider's documentation" },
+] as const;
+
+const WITH_ERROR = { title: callsToProvider('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
+
 export const providerDown = {
   id: 'provider-down',
-  title: 'Provider {suspect} fails on every node',
+  title: { one: 'Provider {suspect} fails on every node', several: 'Providers {suspects} fail on every node' },
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: "Send one request to the provider's endpoint from a node's machine; until it is back, give its rotations another member.",
+  likely: CAUSES_OF_FAILED_CALLS,
+  firstCheck: ENDPOINT_CHECK,
   variants: {
+    'with-error': WITH_ERROR,
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },
       firstCheck: {
@@ -30,36 +46,43 @@ export const providerDown = {
       },
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const providerDownCovered = {
   id: 'provider-down-covered',
-  title: 'Provider {suspect} is down; its rotations still have a healthy member',
+  title: callsToProvider('fail; rotations have a healthy member'),
   severity: 'warning',
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: 'Lower the weight of {suspect} in its rotations until it is back.',
+  likely: CAUSES_OF_FAILED_CALLS,
+  firstCheck: ENDPOINT_CHECK,
   variants: {
-    'called-directly': {
-      title: 'Provider {suspect} is down, and a declared route calls it directly',
-      severity: 'error',
-      firstCheck: 'Until {suspect} is back, let the applications that name it call one of its rotations, which have a healthy member.',
-    },
+    'with-error': WITH_ERROR,
+    'called-directly': { title: callsToProvider('fail, and so does a declared route'), severity: 'error', likely: CAUSES_OF_FAILED_CALLS },
+    'called-directly-with-error': { ...WITH_ERROR, severity: 'error' },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
+
+const CAUSES_OF_SOME_FAILED_CALLS = [
+  { cause: 'The provider is overloaded, or one of its servers fails', check: 'its status page or its own log shows the errors' },
+  { cause: "The nodes' outbound proxy or NAT fails some calls", check: "its log has the errors, and the provider's has none" },
+] as const;
 
 export const providerIntermittent = {
   id: 'provider-intermittent',
-  title: 'Provider {suspect} fails intermittently',
+  title: 'Calls to provider {suspect} fail intermittently',
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: 'Look at the status page of {suspect}, and count its errors in the logs of all nodes.',
+  likely: CAUSES_OF_SOME_FAILED_CALLS,
+  firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
   outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
   variants: {
-    stopped: { title: 'Provider {suspect} began to fail during the run' },
+    stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
     once: { title: 'One call to provider {suspect} failed, and the others completed', severity: 'warning' },
     link: {
       title: 'Calls to provider {provider} failed through {node} only',
@@ -75,19 +98,28 @@ export const providerIntermittent = {
       firstCheck: LINK_CHECK,
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const providerMalformedResponses = {
   id: 'provider-malformed-responses',
-  title: 'Provider {suspect} returns malformed responses on every node',
+  title: callsToProvider('get malformed responses on every node'),
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: "Send one request to the provider's endpoint itself and read the raw response.",
+  likely: [
+    { cause: 'A proxy or web filter responds in its place', check: 'the response is an error page or a login page' },
+    { cause: 'Its endpoint or type is configured wrongly', check: 'the response is a web page, or that of another API' },
+    { cause: 'The provider sends broken responses', check: 'the response is the same from another network' },
+  ],
+  firstCheck: ENDPOINT_CHECK,
   variants: {
     empty: {
-      title: 'Provider {suspect} returns empty completions on every node',
+      title: {
+        one: 'Provider {suspect} returns empty completions on every node',
+        several: '{suspects} return empty completions on every node',
+      },
       firstCheck:
         "Send one request to the provider's endpoint itself and read the raw response. A rotation does not move on from an empty completion.",
     },
@@ -106,11 +138,15 @@ export const providerProbeFails = {
   symptom: null,
   fix: null,
   firstCheck: "Read a node's log for one such chat. It shows whether the node or {suspect} made the error.",
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const providerRateLimits = {
   id: 'provider-rate-limits',
-  title: 'Provider {suspect} rate-limits requests on every node',
+  title: {
+    one: 'Provider {suspect} rate-limits requests on every node',
+    several: 'Providers {suspects} rate-limit requests on every node',
+  },
   severity: 'error',
   layer: 'provider',
   symptom: null,
@@ -120,7 +156,7 @@ export const providerRateLimits = {
 
 export const providerRejectsCalls = {
   id: 'provider-rejects-calls',
-  title: 'The quota or credit at provider {suspect} is used up',
+  title: { one: 'The quota or credit at provider {suspect} is used up', several: 'The quota or credit at {suspects} is used up' },
   severity: 'error',
   layer: 'provider',
   symptom: null,
@@ -128,19 +164,51 @@ export const providerRejectsCalls = {
   firstCheck: 'Look at the plan and billing of the account at {suspect}: waiting or sending less does not help.',
   variants: {
     model: {
-      title: 'Provider {suspect} does not have the requested model',
+      title: { one: 'Provider {suspect} does not have the requested model', several: '{suspects} do not have the requested models' },
+      firstCheck: 'List the models of {suspect}, and name another one in routes and rotations.',
+    },
+    'not-found': {
+      title: callsToProvider('fail with HTTP 404'),
+      fix: null,
+      likely: [
+        { cause: 'The path of the endpoint is wrong', check: 'the list of models below that endpoint is not found either' },
+        { cause: 'The provider does not have the requested model', check: 'its list of models comes, and lacks that model' },
+      ],
       firstCheck:
-        'List the models of {suspect}, and name another one in routes and rotations. If it lists the model, check the path of its endpoint.',
+        "Compare the path of the endpoint of {suspect} in {configuration} with the provider's documentation, then list its models.",
     },
     key: {
-      title: 'Provider {suspect} rejects the API key of every node',
+      title: {
+        one: 'Provider {suspect} rejects the API key of every node',
+        several: 'Providers {suspects} reject the API keys of every node',
+      },
       fix: 'credentials',
-      firstCheck: 'Check at {suspect} whether the key was revoked or has expired, then replace it on every node.',
+      firstCheck: {
+        one: "Check at {suspect} whether the key in the nodes' providers.json is valid. If it is not, replace it on every node.",
+        several: "Look at the keys of {suspects} in the nodes' providers.json: did the last deployment write empty or outdated secrets?",
+      },
+    },
+    'stored-key': {
+      title: {
+        one: 'Provider {suspect} rejects the API key that its user stored',
+        several: "Users' own providers all reject their stored API keys",
+      },
+      fix: 'credentials',
+      firstCheck: {
+        one: 'Let the owner of {suspect} enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
+        several:
+          'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key spoil all of them?',
+      },
     },
     forbidden: {
-      title: 'Provider {suspect} denies access to every node',
+      title: callsToProvider('are denied with {error}'),
+      likely: [
+        { cause: 'The key or the account lacks a permission', check: 'the same request is denied from any machine' },
+        { cause: "The provider blocks the nodes' region or address", check: 'it succeeds with the same key from another network' },
+        { cause: 'An outbound proxy denies the call', check: "the response is the proxy's page, and its log has the request" },
+      ],
       firstCheck:
-        "Check at {suspect} the key's permissions, the account, and the region or address that the nodes call from. An outbound proxy may return 403 too.",
+        "From a node's machine, send one request to {suspect}, and read whether the response is about a permission or the region.",
     },
   },
 } as const satisfies FindingDefinition;
@@ -206,6 +274,10 @@ export const nodeCannotReachProvider = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  likely: [
+    { cause: '{node} has another endpoint or key for {provider}', check: "its providers.json differs from another node's" },
+    { cause: 'Its outbound network differs', check: 'curl to the endpoint fails from its machine only' },
+  ],
   firstCheck:
     "Compare the entry of {provider} in {node}'s providers.json (endpoint, API key) with another node's. Then connect to the endpoint from {node}'s machine: name lookup, route, proxy, firewall.",
   variants: {
@@ -215,6 +287,7 @@ export const nodeCannotReachProvider = {
         "Time the same request to the endpoint of {provider} with curl, from {node}'s machine and from another node's. If only {node} is slow, compare their DNS, proxies and routes.",
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const nodeDisabledProvider = {

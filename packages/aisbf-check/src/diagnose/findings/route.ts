@@ -1,15 +1,23 @@
 import { isChat, passed } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { counted, fact, listed } from '../describe/fact-text.js';
 import { isOfCheck, isUnknownRoute } from '../facts/case-kinds.js';
+import { declaredItems, itemName } from '../facts/node-listings.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
 const modelNames = ({ view, failures }: Match): string | undefined =>
   listed(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
 
+/** Routes that call the same global provider, rotation or autoselect are missing for one reason. */
+function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
+  const declared = declaredItems(view).find(({ route }) => route === cell.route);
+  return declared === undefined ? cell.route : itemName(declared.item);
+}
+
 export const routeMissing = {
   id: 'route-missing',
-  title: 'No node has the route {suspect} ({model})',
+  title: { one: 'No node has the route {suspect} ({model})', several: 'No node has the routes {suspects}' },
   severity: 'error',
   layer: 'route',
   symptom: null,
@@ -19,6 +27,7 @@ export const routeMissing = {
     component: 'route',
     codes: ['route-unknown', 'provider-unknown'],
     where: (testCase) => isChat(testCase) && testCase.cell.entry === 'direct',
+    splitBy: calledItem,
     when: ({ cases }) =>
       !cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && testCase.cell.entry === 'direct' && passed(testCase)),
     explains: (match) => [
@@ -68,7 +77,6 @@ export const rotationNamesUnknownProvider = {
   layer: 'route',
   symptom: null,
   fix: 'route-policy',
-  firstCheck:
-    'Compare {providers} in the rotation {rotation} (rotations.json) with the ids in providers.json: a typo, or a removed provider?',
+  firstCheck: 'Compare {providers} in rotations.json ({rotations}) with the ids in providers.json: a typo, or a removed provider?',
   outranks: ['route-missing', 'provider-down'],
 } as const satisfies FindingDefinition;

@@ -27,10 +27,12 @@ it.each([
     'Provider alpha is switched off by hand on every node',
   ],
   [503, "Provider 'alpha' is in failure cooldown for another 200s", 'Provider alpha is in cooldown on every node'],
-  [500, "Client error '404 Not Found' for url 'http://alpha'", 'Provider alpha does not have the requested model'],
+  [500, "Client error '404 Not Found' for url 'http://alpha'", 'Calls to provider alpha fail with HTTP 404'],
+  [500, 'Error code: 404 - The model `chat-model` does not exist', 'Provider alpha does not have the requested model'],
+  [500, 'Error code: 503 - busy', 'Calls to provider alpha fail with HTTP 503'],
   [500, 'Error code: 402 - pay first', 'The quota or credit at provider alpha is used up'],
   [500, 'Error code: 401 - no', 'Provider alpha rejects the API key of every node'],
-  [500, 'Connection error.', 'Provider alpha is down, and a declared route calls it directly'],
+  [500, 'Connection error.', 'Calls to provider alpha fail, and so does a declared route'],
 ])('%i %s is an error only where a declared route depends on the provider', (status, detail, title) => {
   // There each node was sent one chat over alpha, and the run held back all others that may reach it.
   const record = stored('provider-down-covered@alpha');

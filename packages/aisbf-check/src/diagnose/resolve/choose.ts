@@ -85,7 +85,12 @@ export function choose(
   const explained = new Set(forRed.flatMap((claim) => claim.explains));
   const withoutRed = claims.filter((claim) => !claim.explains.some((id) => red.has(id)));
   const stillOpen = new Set([...open].filter((id) => !explained.has(id)));
-  const alone = claims.filter(({ standsAlone }) => standsAlone);
+  const isSuperseded = ({ finding, explains }: Claim): boolean =>
+    forRed.some((chosen) => {
+      const failures = explains.filter((id) => red.has(id));
+      return isPreferred(chosen.finding.id, finding.id) && failures.length > 0 && failures.every((id) => chosen.explains.includes(id));
+    });
+  const alone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
   return [...new Set([...forRed, ...cover(withoutRed, stillOpen, isPreferred), ...alone])];
 }
 

@@ -15,10 +15,12 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Refusal } from '../../model/refusal.js';
 import { probeIdentity } from '../describe/follow-up.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import { isGlobalCase } from '../facts/case-kinds.js';
 import { isBlocked } from '../facts/consequences.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
 import { everything } from '../facts/suspects.js';
-import { ownerFacts } from '../facts/token-owners.js';
+import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { exchangedTokens } from './exchanged-tokens.js';
@@ -79,6 +81,14 @@ function explained(view: RunView, known: Known, id: string, refusals: readonly R
   return [...refusedHere, ...own.filter(isBlocked), ...chats, ...probes, ...lackingIt(view, known, id)];
 }
 
+function findingFor(view: RunView, identity: string, { id }: CredentialMistake): NamedFinding {
+  if (id === 'token-lacks-scope') return { id };
+  if (id === 'token-unknown-everywhere') return { id, variant: isUser(view, identity) ? undefined : 'global' };
+  // If MySQL confirms the declaration, the mistake is not in the cluster file.
+  const isAsDeclared = isUser(view, identity) && ownerOf(view, identity) === identityOf(view, identity)?.username;
+  return { id, variant: isAsDeclared ? 'as-declared' : undefined };
+}
+
 function about(
   view: RunView,
   known: Known,
@@ -90,7 +100,7 @@ function about(
   const [node = ''] = nodesOf(view);
   const refusals = unique(cases.flatMap((testCase) => text(testCase, 'refusal') ?? []));
   return makeClaim('credentials', {
-    finding: { id: pattern.id, variant: undefined },
+    finding: findingFor(view, id, pattern),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
       `${plural(cases.length, 'node')} of ${nodesOf(view).length} reject ${id} as it is declared (${refusals.join(', ')}); none accepts it`,
@@ -137,6 +147,23 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
   ];
 }
 
+/** No node knows any of several global tokens: they are in one list, so that is one cause. */
+function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
+  const cases = acceptedCases(view).filter((testCase) => isGlobalCase(view, testCase) && known.telling.has(testCase.cell.node ?? ''));
+  const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
+  const [[first, second], [node = '']] = [identities, nodesOf(view)];
+  if (first === undefined || second === undefined || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
+  return [
+    makeClaim('credentials', {
+      finding: { id: 'token-unknown-everywhere', variant: 'global' },
+      suspects: identities.map((level) => ({ factor: 'identity', level })),
+      facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
+      next: probeIdentity(view, node, first),
+      explains: identities.flatMap((id) => explained(view, known, id, ['unknown-token'])),
+    }),
+  ];
+}
+
 /** Identities that every node refuses as they are declared: what is wrong is in the cluster file or in the token, not in a node. */
 export const credentials: Rule = {
   id: 'credentials',
@@ -147,6 +174,6 @@ export const credentials: Rule = {
       strangers: nodesOnOtherDatabase(view),
     };
     const claims = view.ctx.cluster.identities.flatMap(({ id }) => patterns.flatMap((pattern) => propose(view, known, id, pattern)));
-    return [...claims, ...everyUser(view, known), ...exchangedTokens(view, claims)];
+    return [...claims, ...everyUser(view, known), ...everyGlobalToken(view, known), ...exchangedTokens(view, claims)];
   },
 };

@@ -1,6 +1,9 @@
 import { directChats, failedWith, hasCode, nodesOf, passed, plural, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { errorsInTheirWords } from '../describe/in-their-words.js';
 import { isBlocked, responsesFallTo } from '../facts/consequences.js';
+import { prevailingClass } from '../facts/error-classes.js';
+import { errorResponsesOf } from '../facts/error-responses.js';
 import { sickNodes, timedOut } from '../facts/node-states.js';
 import { everything } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
@@ -23,9 +26,11 @@ const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || isSlow(t
 const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...broken) || isLate(testCase);
 
 /** What all of them have in common says where to look first. */
-function variantFor(red: readonly JudgedCase[]): 'server-error' | 'hangs' | undefined {
+function variantFor(view: RunView, red: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
   if (red.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
-  return red.every(isLate) ? 'hangs' : undefined;
+  if (red.every(isLate)) return 'hangs';
+  const errorClass = prevailingClass(errorResponsesOf(view, red))?.id;
+  return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
 }
 
 /** Errors of the nodes themselves are no provider's; else all providers may have failed at once. */
@@ -48,12 +53,15 @@ function propose(view: RunView): readonly Claim[] {
   const isStore = view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'));
   // Where all are completed and late, it is how slow the nodes are (`every-node`).
   if (!everywhere || providers.length < 2 || chats.some(passed) || red.every(isSlow) || isStore) return [];
-  const variant = variantFor(red);
+  const variant = variantFor(view, red);
   return [
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant },
       suspects: [everything],
-      facts: [`${plural(red.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${codesOf(red)})`],
+      facts: [
+        `${plural(red.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${codesOf(red)})`,
+        ...errorsInTheirWords(view, red),
+      ],
       explains: [
         ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),
         ...view.cells.filter(isBlocked),

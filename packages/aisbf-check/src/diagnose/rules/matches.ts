@@ -73,6 +73,6 @@ export function findMatches(view: RunView, condition: Condition, title: Text): r
   const selected = casesThatDidNotPass(view).filter(
     (testCase) => (codes === undefined || failedWith(testCase, ...codes)) && (where?.(testCase, view) ?? true),
   );
-  const groups = groupedBy(selected, (testCase) => JSON.stringify([splitBy?.(testCase)]));
+  const groups = groupedBy(selected, (testCase) => JSON.stringify([splitBy?.(testCase, view)]));
   return [...groups.values()].flatMap((group) => matchComponents(view, condition, title, group));
 }

@@ -1,13 +1,16 @@
-import { failedWith } from '../../../judge/result-queries.js';
+import { failedWith, texts } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { fact, listed, nodeNames } from '../../describe/fact-text.js';
 import { everything } from '../../facts/suspects.js';
-import type { FindingDefinition } from '../definition.js';
+import type { FindingDefinition, Match } from '../definition.js';
 
 const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
 
 const lacksMajority = (view: RunView): boolean =>
   view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
+
+const gaveSession = ({ failures }: Match): boolean =>
+  failures.some((testCase) => texts(testCase, 'anchors').includes(testCase.cell.node ?? ''));
 
 export const nodeOwnSessionSecret = {
   id: 'node-own-session-secret',
@@ -27,6 +30,26 @@ export const nodeOwnSessionSecret = {
       fact`${nodeNames(failures)} accepts only the sessions of ${listed(failures, 'honours')}; the others accept each other's` ??
         fact`${nodeNames(failures)} accepts no session of another node; the others accept each other's`,
     ],
+  },
+  variants: {
+    // Only the first nodes give sessions, so it may be unknown whether this one accepts its own.
+    'own-untested': {
+      when: (match) => !gaveSession(match),
+      title: '{suspect} rejects the dashboard sessions of other nodes',
+      likely: [
+        { cause: 'It has its own session_secret.key', check: 'a login at {suspect} itself lasts' },
+        { cause: 'A proxy in front of it removes the Cookie header', check: 'a login at {suspect} itself does not last either' },
+      ],
+    },
+    'no-session': {
+      when: (match) => gaveSession(match) && match.failures.every((testCase) => texts(testCase, 'honours').length === 0),
+      title: '{suspect} accepts no dashboard session, not even its own',
+      likely: [
+        { cause: 'A proxy in front of it removes the Cookie header', check: "a login at the node's own port lasts" },
+        { cause: 'It cannot keep sessions', check: 'its log has an error at the login; check its clock and its folder .aisbf' },
+      ],
+      firstCheck: 'On the machine of {suspect}, log in at its own port, and load the dashboard with that cookie.',
+    },
   },
 } as const satisfies FindingDefinition;
 

@@ -55,6 +55,14 @@ export const tokenUnknownEverywhere = {
   outranks: ['identity-differs-from-database'],
   values: { owner: fromFailures('owner') },
   variants: {
+    global: {
+      title: { one: 'No node knows the token of {suspect}', several: 'No node knows the global tokens of {suspects}' },
+      likely: [
+        { cause: 'The nodes were deployed with other tokens, or a placeholder', check: 'applications are rejected too' },
+        { cause: "This run has an outdated token, or another environment's", check: 'applications still work' },
+      ],
+      firstCheck: "Compare the token of {suspect} with auth.tokens in the nodes' aisbf.json. A node reads that list when it starts.",
+    },
     'every-user': {
       title: 'No node knows the token of any user',
       layer: 'database',
@@ -157,6 +165,17 @@ export const usernameDiffers = {
   fix: 'credentials',
   firstCheck: 'Compare the username declared for {suspect} with the users table: spelling and case must match.',
   outranks: ['identity-differs-from-database'],
+  variants: {
+    'as-declared': {
+      title: "The nodes reject the token of {suspect} on its own user's path",
+      fix: null,
+      likely: [
+        { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows another path than the one sent" },
+        { cause: 'The nodes read another database than mysql.url', check: 'compare it with `database` in their aisbf.json' },
+      ],
+      firstCheck: "Send the request, and compare its path with the one in the node's access log. MySQL has the token as declared.",
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const wrongRoutePrefix = {
@@ -168,6 +187,16 @@ export const wrongRoutePrefix = {
   fix: 'credentials',
   firstCheck: "Correct the kind of {suspect} in the cluster file: a global token goes to /api/v1, a user's to /api/u/USERNAME.",
   outranks: ['identity-differs-from-database'],
+  variants: {
+    'as-declared': {
+      title: 'The nodes take the user token of {suspect} for a global token',
+      likely: [
+        { cause: 'The token is also listed as a global token', check: "it is in auth.tokens of the nodes' aisbf.json" },
+        { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
+      ],
+      firstCheck: "Look for the token of {suspect} in auth.tokens of the nodes' aisbf.json. MySQL has it as that user's token.",
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const routeNeedsAdmin = {

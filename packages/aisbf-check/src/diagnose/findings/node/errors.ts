@@ -12,7 +12,7 @@ import { hasOneNode, isOnOpenNode } from '../../facts/node-of-case.js';
 import { concernsResponses, failingNodes } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
-import { balancedReads, blockedCases, cacheReads, chatsFailingWithNodes, failuresOfNodes } from '../effects.js';
+import { balancedReads, blockedCases, cacheReads, chatsFailingWithNodes, cooldownsStarted, failuresOfNodes } from '../effects.js';
 import { areAllFailures } from '../match-queries.js';
 import { requestHealth } from '../next-commands.js';
 
@@ -87,6 +87,7 @@ export const nodeCompletionsFail = {
     where: (testCase, view) => failed(testCase) && isChat(testCase) && completesNothing(view, testCase.cell.node),
     explains: (match) => [
       ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
+      ...cooldownsStarted(match),
       ...chatsFailingWithNodes(match),
       ...balancedReads(match),
       ...cacheReads(match),
@@ -107,6 +108,7 @@ export const nodeCompletionsFail = {
       rivals: ({ failures, suspects }) => [[...suspects, ...distinctValues(failures, providerOf).map(providerSuspect)]],
     },
   },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const nodeListingFails = {
@@ -136,6 +138,7 @@ export const nodeListingFails = {
     },
   },
   values: { listing: (match) => requestPaths(match)[0] },
+  followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const nodeMisdeliversResponses = {

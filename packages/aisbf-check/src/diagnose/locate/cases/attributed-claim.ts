@@ -1,12 +1,15 @@
 import { uniqBy } from 'es-toolkit';
-import { failed, unique } from '../../../judge/result-queries.js';
-import type { RunView } from '../../../judge/run-view.js';
+import { failed, failsWith, isChat, passed, text, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { whereOf } from '../../describe/counts-sentence.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import type { NamedFinding } from '../../describe/named-finding.js';
 import { briefly } from '../../describe/suspect-names.js';
+import { isBareServerError } from '../../facts/error-classes.js';
+import { errorResponsesOf } from '../../facts/error-responses.js';
 import { countedFactors } from '../../facts/factors.js';
+import { providerSuspect } from '../../facts/suspects.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
 import type { Attribution } from './attribution.js';
@@ -74,9 +77,49 @@ function correlatedWithStore({ level }: Suspect, { rivals }: Attribution): Named
 const someOf = (checks: readonly string[]): string =>
   checks.length <= 3 ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
 
+/** Refines a finding whose failures are all the bare HTTP 500 of a node. */
+function asServerError(finding: NamedFinding): NamedFinding {
+  switch (finding.id) {
+    case 'everything-fails':
+    case 'failures-correlate-with-identity':
+    case 'failures-correlate-with-node':
+    case 'failures-correlate-with-pair':
+    case 'failures-correlate-with-provider':
+    case 'failures-correlate-with-route':
+      return { ...finding, refinement: 'server-error' };
+    default:
+      return finding;
+  }
+}
+
+function areServerErrors(view: RunView, { cells }: Attribution): boolean {
+  const failures = cells.filter(failed);
+  return failures.length > 0 && errorResponsesOf(view, failures).filter(isBareServerError).length === failures.length;
+}
+
+/**
+ * A route that calls one provider directly cannot be told from that provider, unless the provider is seen to complete a chat. A rotation
+ * that succeeds does not show that: another member may have served it.
+ */
+function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
+  const { culprits, cells, rivals, kind } = attribution;
+  if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
+  const [provider, ...others] = unique(cells.filter(failed).map(({ factors }) => factors.provider));
+  if (provider === undefined || others.length > 0 || rivals.flat().some(({ factor }) => factor === 'provider')) return attribution;
+  const completes = (testCase: JudgedCase): boolean =>
+    isChat(testCase) && passed(testCase) && (testCase.factors.provider ?? text(testCase, 'servedProvider')) === provider;
+  if (view.cells.some(completes)) return attribution;
+  return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
+}
+
 function findingOf(attribution: Attribution): NamedFinding {
   const checks = someOf(unique(attribution.cells.map((testCase) => testCase.cell.check)));
-  if (attribution.kind === 'everything') return { id: 'everything-fails', values: { checks } };
+  if (attribution.kind === 'everything')
+    return {
+      id: 'everything-fails',
+      variant: attribution.cells.every(failsWith('no-answer')) ? 'no-response' : undefined,
+      values: { checks },
+    };
   const [first] = attribution.culprits;
   if (first?.factor === 'store') return correlatedWithStore(first, attribution);
   const factor = countedFactors.find((one) => one === first?.factor);
@@ -116,9 +159,11 @@ const RULE = 'attribution';
 export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 
 /** States an attribution as a claim, so that it is counted, waived and reported like a rule's. */
-export const attributedClaim = (view: RunView, attribution: Attribution): Claim =>
-  makeClaim(RULE, {
-    finding: findingOf(attribution),
+export function attributedClaim(view: RunView, located: Attribution): Claim {
+  const attribution = withConfoundedProvider(view, located);
+  const finding = findingOf(attribution);
+  return makeClaim(RULE, {
+    finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
     facts: [
       codesOf(attribution),
@@ -132,3 +177,4 @@ export const attributedClaim = (view: RunView, attribution: Attribution): Claim 
     attribution: attribution.kind,
     rivals: attribution.rivals,
   });
+}

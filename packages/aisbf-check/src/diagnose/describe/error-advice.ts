@@ -1,0 +1,111 @@
+import type { LikelyCause } from '../../model/finding.js';
+import type { QuotedErrorClass } from '../facts/error-classes.js';
+
+/** The components that an error is about, as a sentence names them. */
+export interface Parties {
+  /** Who tried to connect or to log in. */
+  readonly caller: string;
+  /** What it tried to reach. */
+  readonly target: string;
+  /** Whose words these are. */
+  readonly speaker: string;
+}
+
+interface Advice {
+  /** Completes the words "fail with". */
+  readonly name: string;
+  /** True if a node that says this has failed by itself, or on its way to a provider that may be healthy. */
+  readonly isInfrastructure?: true;
+  readonly firstCheck: (parties: Parties) => string;
+  readonly likely?: (parties: Parties) => readonly LikelyCause[];
+}
+
+/** What to do about each class of quoted errors. */
+export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
+  proxy: {
+    name: 'a proxy error',
+    isInfrastructure: true,
+    firstCheck: ({ caller }) =>
+      `Check the outbound proxy of ${caller} (HTTP_PROXY, HTTPS_PROXY, NO_PROXY): its address and its account. Status 407 means that it rejects the login.`,
+  },
+  certificate: {
+    name: 'a certificate error',
+    isInfrastructure: true,
+    firstCheck: ({ caller, target }) =>
+      `From the machine of ${caller}, run \`openssl s_client\` against ${target}. Compare issuer, names and dates of the certificate with the CA bundle there (SSL_CERT_FILE).`,
+  },
+  tls: {
+    name: 'a TLS error',
+    isInfrastructure: true,
+    firstCheck: ({ caller, target }) =>
+      `From the machine of ${caller}, run \`openssl s_client\` against ${target}: does that port use TLS, and in which versions?`,
+  },
+  'name-resolution': {
+    name: 'a name resolution error',
+    isInfrastructure: true,
+    firstCheck: ({ caller, target }) =>
+      `Check name resolution (DNS) on the machine of ${caller}: run \`getent hosts\` for ${target}. If other names resolve, check its spelling; if none does, /etc/resolv.conf.`,
+  },
+  disk: {
+    name: 'a disk error',
+    isInfrastructure: true,
+    firstCheck: ({ speaker }) =>
+      `Run \`df -h\` and \`df -i\` on the machine of ${speaker}, and look for a volume that is full or read-only.`,
+  },
+  memory: {
+    name: 'a lack of memory',
+    isInfrastructure: true,
+    firstCheck: ({ speaker }) => `Compare the memory that ${speaker} uses with its limit, and with that of its machine or container.`,
+  },
+  'process-limit': {
+    name: 'a process limit',
+    isInfrastructure: true,
+    firstCheck: ({ speaker }) => `Count the open files, sockets and threads of ${speaker}, and compare them with /proc/PID/limits.`,
+  },
+  'connection-limit': {
+    name: 'a connection limit',
+    firstCheck: ({ speaker }) => `Count the connections of ${speaker} by client, and compare them with the limit that the error names.`,
+  },
+  'file-permission': {
+    name: 'a permission error',
+    isInfrastructure: true,
+    firstCheck: ({ speaker }) => `Compare owner and mode of the file in the error with the user that ${speaker} runs as.`,
+  },
+  software: {
+    name: 'a Python exception',
+    isInfrastructure: true,
+    firstCheck: ({ speaker }) =>
+      `Read the traceback in the log of ${speaker}. Then compare its image and packages (\`pip freeze\`) with those before the last deployment.`,
+  },
+  'api-key': {
+    name: 'a rejected API key',
+    firstCheck: ({ caller, target }) => `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
+  },
+  login: {
+    name: 'a rejected login',
+    firstCheck: ({ caller }) => `Compare user and password in the configuration of ${caller} with the account that the error names.`,
+  },
+  'rate-limit': {
+    name: 'a rate limit',
+    firstCheck: ({ speaker }) => `Compare the rate of requests with the limit of ${speaker}, which may count by key or by address.`,
+  },
+  'no-connection': {
+    name: 'a connection error',
+    firstCheck: ({ caller, target }) => `From the machine of ${caller}, connect to ${target} with \`curl -v\`.`,
+    likely: ({ caller }) => [
+      { cause: 'Nothing listens at that address', check: 'the same connection fails from any other machine' },
+      { cause: 'Host or port is wrong', check: `compare the configuration of ${caller} with an address that works` },
+      { cause: 'A firewall or route blocks the connection', check: 'it succeeds from a machine in another network' },
+    ],
+  },
+  'broken-connection': {
+    name: 'a broken connection',
+    firstCheck: ({ caller, target }) =>
+      `From the machine of ${caller}, send a request to ${target}. Look for restarts there, and for a proxy or firewall in between that ends connections.`,
+  },
+  timeout: {
+    name: 'a timeout',
+    firstCheck: ({ caller, target }) =>
+      `From the machine of ${caller}, time a request to ${target} with \`curl -v\`: no connection points to a firewall, a late response to the server.`,
+  },
+};

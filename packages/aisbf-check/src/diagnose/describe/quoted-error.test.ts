@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { checksNamed } from '../../../testing/stored/checks-named.js';
+import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
+import { http, patched } from '../../../testing/stored/edits.js';
+import { classifyError } from '../facts/error-classes.js';
+
+it.each([
+  ['[Errno -2] Name or service not known', 'name-resolution'],
+  ['[SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed: certificate has expired', 'certificate'],
+  ['[SSL: WRONG_VERSION_NUMBER] wrong version number', 'tls'],
+  ['Error code: 407', 'proxy'],
+  ["[Errno 28] No space left on device: '/tmp/x'", 'disk'],
+  ['[Errno 24] Too many open files', 'process-limit'],
+  ['1040 (08004): Too many connections', 'connection-limit'],
+  ["Client.__init__() got an unexpected keyword argument 'proxies'", 'software'],
+  ['All connection attempts failed', 'no-connection'],
+  ['Connection error.', undefined],
+  ['Error code: 500 - 407 tokens', undefined],
+])('%s has the class %s', (words, errorClass) => {
+  expect(classifyError(words)).toBe(errorClass);
+});
+
+const checks = checksNamed('node-health', 'route-matrix');
+
+/** The findings if every chat that may reach one of these providers fails with this error. */
+function findingsWith(detail: string, providers: readonly string[]) {
+  const failing = patched(
+    (request, stored) =>
+      http({ chat: true })(request, stored) &&
+      request.kind === 'http' &&
+      [request.factors.provider ?? '', ...(request.chat?.providers ?? [])].some((id) => providers.includes(id)),
+    () => ({ status: 500, body: JSON.stringify({ detail }) }),
+  );
+  return diagnosedRerun({ checks, edits: [failing] }).findings;
+}
+
+it('the end of a long error is quoted, and chooses the first check and the fix', () => {
+  const [finding, ...others] = findingsWith(`Cannot connect to ${'very.'.repeat(200)}far: Name or service not known`, ['alice-home']);
+  expect(others).toEqual([]);
+  expect(finding).toMatchObject({ title: 'Calls to provider alice-home fail with a name resolution error', fix: 'infrastructure' });
+  expect(finding?.firstCheck).toContain('getent hosts');
+  expect(finding?.evidence.facts[1]).toMatch(/"Cannot connect to very.* … .*far: Name or service not known"/);
+});
+
+it("a provider's own full disk is not looked for on the nodes", () => {
+  expect(findingsWith('Error code: 500 - no space left on device', ['alice-home'])).toMatchObject([
+    { fix: 'route-policy', firstCheck: expect.stringContaining('the machine of provider alice-home') },
+  ]);
+});
+
+it('all shared providers that reject their keys are one finding, and no identity is suspected', () => {
+  expect(findingsWith('Error code: 401 - no', ['alpha', 'beta', 'gamma'])).toMatchObject([
+    { id: 'provider-rejects-calls', fix: 'credentials', culprits: [{ level: 'alpha' }, { level: 'beta' }, { level: 'gamma' }] },
+  ]);
+});

@@ -1,0 +1,72 @@
+import type { Exchange } from '../../contracts/exchange.js';
+import { unique } from '../../judge/result-queries.js';
+
+/** What the words of an error are about, whichever component said them. */
+
+/** How the clients in a node quote a provider's status: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
+const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
+
+/** The client library httpx appends this link to every status that it reports. */
+const HELP_LINK = /\s*For more information check: \S+$/;
+
+/** The first class whose words or quoted status match is taken, so the narrow ones come first. */
+const CLASSES = [
+  { id: 'proxy', status: 407, words: /proxy authentication|ProxyError|(connect to|through|via) (the )?proxy|tunnel connection failed/i },
+  { id: 'certificate', words: /certificate[_ ](verify|has expired|is not)|self.signed cert|unknown ca\b|hostname mismatch/i },
+  { id: 'tls', words: /\[SSL[:\]]|SSLError|wrong.version.number|handshake (fail|error)|tlsv1 alert/i },
+  {
+    id: 'name-resolution',
+    words:
+      /name resolution|name or service not known|nodename nor servname|getaddrinfo|no address associated|no such host|(not|unable to) resolve|unknown \w+ server host/i,
+  },
+  { id: 'disk', words: /no space left|disk (is )?full|disk quota|read-only file system|disk i\/o error|table .{1,80} is full|MISCONF/i },
+  { id: 'memory', words: /out of memory|cannot allocate memory|MemoryError|\bOOM\b|requires more system memory/i },
+  { id: 'process-limit', words: /too many open files|can't start new thread|cannot assign requested address/i },
+  { id: 'connection-limit', words: /too many connections|max number of clients|max_(user_)?connections|pool (is )?exhausted|PoolTimeout/i },
+  { id: 'file-permission', words: /\[Errno 13\]/ },
+  {
+    id: 'software',
+    words: /no module named|cannot import name|unexpected keyword argument|required positional argument|' is not defined/i,
+  },
+  { id: 'api-key', status: 401, words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key|API key required/i },
+  { id: 'login', words: /access denied for user|WRONGPASS|NOAUTH|invalid username-password/i },
+  { id: 'rate-limit', status: 429, words: /rate.limit (reached|exceeded)|too many requests/i },
+  { id: 'no-connection', words: /connection refused|all connection attempts failed|no route to host|network is unreachable/i },
+  { id: 'broken-connection', words: /connection reset|server disconnected|peer closed connection|broken pipe/i },
+  { id: 'timeout', words: /timed out|(Connect|Read)Timeout/i },
+] as const satisfies readonly { readonly id: string; readonly status?: number; readonly words: RegExp }[];
+
+export type QuotedErrorClass = (typeof CLASSES)[number]['id'];
+
+/** Nodes say this for many causes, so it does not contradict an error that names one. */
+const VAGUE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
+
+/** What a response says went wrong. A rotation that no member served reports the error of its last attempt. */
+export const errorTextOf = ({ reading }: Exchange): string => (reading.meaning.lastError ?? reading.words).replace(HELP_LINK, '');
+
+/** The status of a provider, as a node quotes it. 0 if it quotes none. */
+export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
+
+export function classifyError(text: string): QuotedErrorClass | undefined {
+  const status = quotedStatusIn(text);
+  return CLASSES.find((one) => ('status' in one && one.status === status) || one.words.test(text))?.id;
+}
+
+/** Only a provider's words about a key are about a node's API key. Anyone else means the token of our request. */
+function classOf(error: Exchange): QuotedErrorClass | undefined {
+  const id = classifyError(errorTextOf(error));
+  return id === 'api-key' && error.reading.author !== 'provider' ? undefined : id;
+}
+
+/** The class of most errors that say anything, with the errors of that class. Undefined if there is no such majority. */
+export function prevailingClass<Error extends Exchange>(
+  errors: readonly Error[],
+): { readonly id: QuotedErrorClass; readonly errors: readonly Error[] } | undefined {
+  const telling = errors.filter((error) => !VAGUE.test(errorTextOf(error)));
+  const classes = telling.map(classOf);
+  const id = unique(classes).find((one) => 2 * classes.filter((other) => other === one).length > telling.length);
+  return id && { id, errors: telling.filter((_, index) => classes[index] === id) };
+}
+
+/** True for the response that a node sends after an exception that nothing caught. Only its log has the reason. */
+export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';

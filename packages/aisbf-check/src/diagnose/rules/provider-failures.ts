@@ -1,0 +1,147 @@
+import { failed, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { ERROR_ADVICE } from '../describe/error-advice.js';
+import { errorsInTheirWords, inTheirWords } from '../describe/in-their-words.js';
+import type { NamedFinding } from '../describe/named-finding.js';
+import { inFull } from '../describe/suspect-names.js';
+import type { Standing } from '../facts/controls.js';
+import { prevailingClass } from '../facts/error-classes.js';
+import { overProvider } from '../facts/over-provider.js';
+import { causeIn, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
+import { isCovered, routesGoOn, routesNaming, routesWithoutProvider } from '../facts/rotations.js';
+import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
+import { routesOver } from '../policy/declared-routes.js';
+import type { Claim } from '../rule.js';
+
+/** What a provider does wrong, by the codes that its failures have. */
+const FINDINGS_BY_CODES = [
+  { id: 'provider-rate-limits', codes: ['rate-limited'] },
+  { id: 'provider-malformed-responses', codes: ['garbage', 'unexpected-content'] },
+  { id: 'provider-slow', codes: ['too-slow', 'no-answer'] },
+  { id: 'provider-too-expensive', codes: ['too-expensive'] },
+] as const satisfies readonly { readonly id: string; readonly codes: readonly string[] }[];
+
+const idFor = (codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id'] | 'provider-down' =>
+  FINDINGS_BY_CODES.find((one) => codes.length > 0 && codes.every((code) => one.codes.some((listed) => listed === code)))?.id ??
+  'provider-down';
+
+/** How the calls to one provider, or to several, have failed. */
+function failureOf(view: RunView, group: readonly Standing[]) {
+  const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
+  const status = commonStatusOf(calls);
+  const errorClass = prevailingClass(calls)?.id;
+  // A connection that fails is what a provider usually does when it fails, so a title need not name it.
+  const className = errorClass === undefined || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
+  const kind = {
+    id: idFor(group.flatMap(({ codes }) => codes)),
+    cause: causeIn(calls),
+    errorClass,
+    error: status === undefined ? className : `HTTP ${status}`,
+    // A node counts an empty completion as a success, so no rotation moves on to another member.
+    isEmpty: calls.length > 0 && calls.every(({ reading }) => reading.meaning.isEmpty === true),
+    isUsers: group.every(({ provider }) => isUsersProvider(view, provider)),
+  };
+  return { calls, kind };
+}
+
+type FailureKind = ReturnType<typeof failureOf>['kind'];
+
+/** False for a provider that only exceeds a limit of time or cost. */
+const isError = ({ id }: FailureKind): boolean => id !== 'provider-slow' && id !== 'provider-too-expensive';
+
+function rejection({ error = 'an error', isUsers }: FailureKind, cause: NonNullable<FailureKind['cause']>): NamedFinding {
+  const id = 'provider-rejects-calls';
+  switch (cause) {
+    case 'quota':
+      return { id, variant: undefined };
+    case 'model':
+      return { id, variant: 'model' };
+    case 'not-found':
+      return { id, variant: 'not-found', values: { configuration: isUsers ? 'the table user_providers' : 'providers.json' } };
+    case 'key':
+      return { id, variant: isUsers ? 'stored-key' : 'key' };
+    case 'forbidden':
+      return { id, variant: 'forbidden', values: { error } };
+  }
+}
+
+function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly: boolean): NamedFinding {
+  const { id, cause, error, isEmpty } = kind;
+  if (cause !== undefined) return rejection(kind, cause);
+  if (isEmpty) return { id: 'provider-malformed-responses', variant: 'empty' };
+  if (id !== 'provider-down') return { id, variant: undefined };
+  if (!hasSubstitute) return error === undefined ? { id, variant: undefined } : { id, variant: 'with-error', values: { error } };
+  return error === undefined
+    ? { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly' : undefined }
+    : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
+}
+
+function probesFact(group: readonly Standing[], { id, isUsers }: FailureKind): string {
+  const names = inFull(group.map(({ provider }) => provider));
+  const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
+  const codes = unique(group.flatMap((standing) => standing.codes)).join(', ');
+  if (id === 'provider-too-expensive')
+    return `probed directly, ${names} exceeds the cost limit through ${nodes}, and stays below it through none`;
+  if (group.length === 1) return `probed directly, ${names} fails through ${nodes} and completes through none (${codes})`;
+  return `every probed provider of ${isUsers ? 'a user' : 'providers.json'} fails alike through ${nodes}: ${names} (${codes})`;
+}
+
+const listFact = (label: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [`${label}: ${items.join(', ')}`];
+
+/**
+ * The claim for providers that complete through no node.
+ *
+ * @param broken all providers that complete through no node
+ */
+export function failingProviders(view: RunView, group: readonly Standing[], broken: ReadonlySet<string>): Claim {
+  const providers = group.map(({ provider }) => provider);
+  const { calls, kind } = failureOf(view, group);
+  const covered = kind.id === 'provider-down' && providers.every((provider) => isCovered(view, provider, broken));
+  const isSpared = !kind.isEmpty && providers.every((provider) => routesGoOn(view, provider, broken));
+  const direct = providers.flatMap((provider) => routesNaming(view, provider));
+  const indirect = routesOver(view, providers).filter((route) => !direct.includes(route));
+  const dead = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirect.includes(route)) : [];
+  const explains = unique(providers.flatMap((provider) => overProvider(view, provider)));
+  const errorsOfCases = errorsInTheirWords(view, explains.filter(failed));
+  const errors = errorsOfCases.length > 0 || calls.length === 0 ? errorsOfCases : [`responses: ${inTheirWords(calls)}`];
+  const cooling = unique(group.flatMap((standing) => standing.cooling));
+  const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
+  const isOneWitness = node !== undefined && otherNodes.length === 0 && (cooling.length > 0 || nodesOf(view).length === 1);
+  const suspects = providers.map(providerSuspect);
+  return makeClaim('provider', {
+    finding: findingFor(kind, covered || isSpared, direct.length > 0),
+    isHarmless: isSpared,
+    suspects,
+    facts: [
+      ...listFact('declared routes that have no working provider left', dead),
+      probesFact(group, kind),
+      ...(kind.isEmpty ? [`${plural(calls.length, 'response')} had status 200 and no text, no tool call and no reason for that`] : errors),
+      ...(kind.cause === 'model' || kind.cause === 'not-found' ? listFact('requested', modelsOf(calls)) : []),
+      ...(cooling.length > 0 ? [`${cooling.join(', ')}: in cooldown`] : []),
+      ...(covered ? ['every rotation over it has another member that works'] : []),
+      ...listFact('declared routes that call it directly', direct),
+      ...listFact('declared routes that may reach it', indirect),
+    ],
+    explains,
+    ...(isOneWitness ? { attribution: 'aliased' as const, rivals: [[nodeSuspect(node), ...suspects]] } : {}),
+  });
+}
+
+/**
+ * Puts the failing providers into one group for each cause. If all shared providers fail alike, or all providers of users, that is one cause.
+ * If both kinds fail, `every-chat-fails` says so.
+ */
+export function groupsByCause(view: RunView, down: readonly Standing[], all: readonly Standing[]): readonly (readonly Standing[])[] {
+  const isUsers = ({ provider }: Standing): boolean => isUsersProvider(view, provider);
+  const working = all.filter((standing) => standing.working.length > 0);
+  const haveOneCause = (kin: readonly Standing[]): boolean => {
+    const kinds = kin.map((standing) => failureOf(view, [standing]).kind);
+    return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
+  };
+  if (working.length === 0) return down.map((standing) => [standing]);
+  const kin = down.filter((standing) => !working.some((other) => isUsers(other) === isUsers(standing)));
+  const common = kin.length > 1 && haveOneCause(kin) ? kin : [];
+  return [...(common.length > 0 ? [common] : []), ...down.filter((standing) => !common.includes(standing)).map((standing) => [standing])];
+}
