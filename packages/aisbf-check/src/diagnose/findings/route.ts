@@ -1,8 +1,11 @@
-import { isChat, passed } from '../../judge/result-queries.js';
+import { intersection } from 'es-toolkit';
+import { failed, failedWith, isChat, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { oncePer } from '../../model/once.js';
 import { counted, fact, listed } from '../describe/fact-text.js';
 import { isOfCheck, isUnknownRoute } from '../facts/case-kinds.js';
-import { declaredItems, itemName } from '../facts/node-listings.js';
+import { declaredItems, itemName, kindsThatNoNodeHas } from '../facts/node-listings.js';
+import { settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
@@ -37,6 +40,56 @@ export const routeMissing = {
     facts: (match) => [fact`${counted(match.nodes, 'node')} reported ${modelNames(match)} as unknown; none knows it`],
   },
   values: { model: modelNames },
+} as const satisfies FindingDefinition;
+
+const FILES = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
+
+/** An autoselect chooses among rotations, and a rotation among providers. */
+const NEEDS = { provider: ['provider'], rotation: ['provider', 'rotation'], autoselect: ['provider', 'rotation', 'autoselect'] } as const;
+
+/** The declared routes that need a kind of item of which no node has any, each with those kinds. */
+const routesOfEmptyKinds = oncePer((view: RunView) =>
+  declaredItems(view)
+    .map((declared) => ({ ...declared, kinds: intersection(NEEDS[declared.item.kind], kindsThatNoNodeHas(view)) }))
+    .filter(({ kinds }) => kinds.length > 0),
+);
+
+const needsEmptyKind = ({ cell }: JudgedCase, view: RunView): boolean => routesOfEmptyKinds(view).some(({ route }) => route === cell.route);
+
+const emptyKinds = ({ view }: Match) => unique(routesOfEmptyKinds(view).flatMap(({ kinds }) => kinds));
+
+export const configurationEmpty = {
+  id: 'configuration-empty',
+  title: 'No node has any {kinds}',
+  severity: 'critical',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  likely: [
+    { cause: 'The last deployment wrote an empty file', check: 'it has no entries on the node' },
+    { cause: 'The nodes read another folder, or cannot parse the file', check: 'their start log says so; look at mounts and at HOME' },
+  ],
+  firstCheck: "Look at {suspects} on a node's machine, and at the last deployment that wrote there.",
+  outranks: ['route-missing', 'route-empty', 'rotation-names-unknown-provider', 'every-chat-fails', 'provider-down'],
+  detect: {
+    component: 'cluster',
+    where: (testCase, view) => failed(testCase) && !failedWith(testCase, 'no-answer', 'refused') && needsEmptyKind(testCase, view),
+    when(match) {
+      const { view, cases } = match;
+      // A single rotation or autoselect that is gone is a missing route, also if it was the only one.
+      const items = unique(routesOfEmptyKinds(view).map(({ item }) => itemName(item)));
+      const someRouteWorks = cases.some((testCase) => isChat(testCase) && passed(testCase) && needsEmptyKind(testCase, view));
+      return !someRouteWorks && (items.length > 1 || emptyKinds(match).includes('provider'));
+    },
+    suspects: (match) => emptyKinds(match).map((kind) => settingSuspect(FILES[kind])),
+    explains: (match) =>
+      blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
+    facts: (match) => [
+      `GET / lists no ${emptyKinds(match).join(' and no ')} on any node`,
+      fact`declared routes that fail for it: ${listed(match.failures, ({ cell }) => cell.route)}`,
+    ],
+  },
+  values: { kinds: (match) => emptyKinds(match).join(' or ') },
 } as const satisfies FindingDefinition;
 
 export const routeEmpty = {
