@@ -2,6 +2,7 @@ import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } f
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
+import { brokenFindingRules } from './finding-rules.js';
 import { eventsIn } from './pack.js';
 import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
@@ -36,7 +37,11 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
   const casesExplainedBy = (finding: Finding) => [...causes].flatMap(([id, explaining]) => (explaining.includes(finding) ? id : []));
   return {
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
-    wrong: [...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)), ...brokenVerdictRules(assessment)],
+    wrong: [
+      ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),
+      ...brokenVerdictRules(assessment),
+      ...brokenFindingRules(assessment),
+    ],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
     snapshot: findings.flatMap((finding) => snapshotOf(finding, casesExplainedBy(finding))),
   };

@@ -112,6 +112,28 @@ describe('an item that a declared route needs and only some nodes have', () => {
   });
 });
 
+describe('what no node has', () => {
+  const noneOf = (kind: string): Edit => editedJson(on(ALL, '/'), (key, value) => (key === kind ? [] : value));
+
+  it('is one finding if it is every provider', () => {
+    const chats = ['alpha/', 'beta/', 'gamma/', ROTATION, 'chat-default', 'coding-default'];
+    const edits = [noneOf('providers'), ...chats.map((model) => chatsFail(model, ALL, 400, "Provider 'alpha' not found"))];
+    expect(summary(edits)).toEqual(['critical: No node has any provider [providers.json]']);
+  });
+
+  it('is one finding if it is every rotation', () => {
+    const chats = [ROTATION, 'chat-default', 'coding-default'].map((model) => chatsFail(model, ALL, 400, "Rotation 'r' not found"));
+    expect(summary([noneOf('rotations'), ...chats])).toEqual(['critical: No node has any rotation [rotations.json]']);
+  });
+
+  it('is one finding for all routes that name the same provider', () => {
+    const edits = [without('alpha', ALL), chatsFail('alpha/', ALL, 400, "Provider 'alpha' not found")];
+    expect(summary(edits)).toEqual([
+      expect.stringMatching(/^error: Routes .* name a provider that no node has .*support-private.*direct-alpha]$/),
+    ]);
+  });
+});
+
 describe('a declared route without members', () => {
   const empty = (route: string): readonly string[] => [`error: Route ${route} is empty: it has no member to serve a chat [${route}]`];
 

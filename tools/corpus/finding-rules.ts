@@ -1,0 +1,71 @@
+import type { Assessment, Finding, Observation } from 'aisbf-check';
+
+/** These rules hold for every finding: it states no more than the run has shown. They use the public interface only. */
+
+type Outcome = Observation['outcome'];
+
+/** A finding with what the run saw of it. */
+interface Subject {
+  readonly finding: Finding;
+  /** The decisive outcome of each failed test case that the finding explains. */
+  readonly outcomes: readonly Outcome[];
+  /** True if one of these test cases also rests on what MySQL holds. */
+  readonly hasRows: boolean;
+  readonly hasPassingTests: boolean;
+}
+
+const responseOf = (outcome: Outcome) => (outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined);
+
+const isBareServerError = (outcome: Outcome): boolean => responseOf(outcome)?.body.trim() === 'Internal Server Error';
+
+const all = (outcomes: readonly Outcome[], test: (outcome: Outcome) => boolean): boolean => outcomes.length > 0 && outcomes.every(test);
+
+const suspects = ({ culprits }: Finding, factor: string): boolean => culprits.some((suspect) => suspect.factor === factor);
+
+const isCorrelation = ({ id }: Finding): boolean => /^(failures-correlate-with-|everything-fails$|unattributed$)/.test(id);
+
+/** Responses do show a fault of the path if they differ between vantage points, or if a firewall sent them in place of the nodes. */
+const isAboutThePath = (finding: Finding): boolean => suspects(finding, 'vantage') || finding.id === 'node-proxy-returns-errors';
+
+/** Each key says what is wrong with a finding for which its function returns true. */
+const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
+  'derives a change of route policy or credentials from a correlation': ({ finding }) =>
+    isCorrelation(finding) && (finding.fix === 'route-policy' || finding.fix === 'credentials'),
+  'changes route policy, although nodes differ': ({ finding }) => finding.fix === 'route-policy' && suspects(finding, 'node'),
+  'derives a change of route policy or credentials from a bare HTTP 500': ({ finding: { fix }, outcomes, hasRows }) =>
+    (fix === 'route-policy' || fix === 'credentials') && !hasRows && all(outcomes, isBareServerError),
+  'blames the network, although every request got a response': ({ finding, outcomes }) =>
+    finding.layer === 'network' && !isAboutThePath(finding) && all(outcomes, (outcome) => responseOf(outcome) !== undefined),
+  'lists more than three likely causes, or one without a check': ({ finding: { likely = [] } }) =>
+    likely.length > 3 || likely.some(({ cause, check }) => cause === '' || check === ''),
+  'says that the same requests succeed, although some of them fail': ({ finding: { evidence } }) =>
+    evidence.outside.failed > 0 && evidence.facts.some((fact) => /; the same \w+ succeeds? /.test(fact)),
+  'says that every other request fails, although all or none do': ({ finding: { symptom, pattern }, hasPassingTests }) =>
+    symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
+  'names the same diagnosis as the next command': ({ finding }) => /^aisbf-check diagnose(?! --spec)/.test(finding.next),
+};
+
+function subjectOf({ view, causes }: Assessment, finding: Finding): Subject {
+  const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
+  return {
+    finding,
+    outcomes: failures.flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '')?.outcome ?? []),
+    hasRows: failures.some(({ verdict }) => verdict.evidence.some((key) => view.seen.get(key)?.question.kind === 'sql')),
+    hasPassingTests: view.cells.some(({ verdict }) => verdict.status === 'pass'),
+  };
+}
+
+function repeatedFindings(findings: readonly Finding[]): readonly string[] {
+  const names = findings.map(({ id, culprits, about }) => JSON.stringify([id, about, culprits.map(({ level }) => level).toSorted()]));
+  return findings.flatMap(({ id }, index) => (names.indexOf(names[index] ?? '') < index ? `${id} comes twice with the same suspects` : []));
+}
+
+/** Returns one line for each way in which a finding of a run states more than was shown. */
+export function brokenFindingRules(assessment: Assessment): readonly string[] {
+  const { findings } = assessment.document;
+  const mistakes = findings.flatMap((finding) => {
+    const subject = subjectOf(assessment, finding);
+    return Object.entries(MISTAKES).flatMap(([mistake, applies]) => (applies(subject) ? `${finding.id} ${mistake}` : []));
+  });
+  return [...mistakes, ...repeatedFindings(findings)];
+}
