@@ -6,6 +6,7 @@ import type { Waiver } from '../../cluster-file/cluster.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { RunRecord } from '../../record/events.js';
 import { diagnoseFully } from '../diagnose.js';
+import { applyWaivers } from './waivers.js';
 
 const now = new Date('2026-05-05T23:59:00Z');
 const waiver = (more: Partial<Waiver>): Waiver => ({
@@ -53,6 +54,17 @@ describe('a waiver', () => {
     expect(brief([waiver({})], healthy())).toEqual([unused]);
     expect(brief([waiver({ culprits: ['lokiguha'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
     expect(brief([waiver({ culprits: ['identity:guwebalo'] })])).toEqual(expect.arrayContaining([{ ...down, waived: false }, unused]));
+  });
+
+  it('for each of two nodes tolerates the finding that names both, until the first expires', () => {
+    const [ofOneNode] = findingsWith([]);
+    const culprits = ['n1', 'n2'].map((level) => ({ factor: 'node' as const, level }));
+    const ofBoth = ofOneNode === undefined ? [] : [{ ...ofOneNode, culprits }];
+    const { cluster } = healthy().started;
+    const apply = (...waivers: Waiver[]) => applyWaivers({ ...cluster, waivers }, ofBoth, now, false).map(({ waived }) => waived?.expires);
+    const [first, second] = [waiver({ culprits: ['n1'], expires: '2026-06-01' }), waiver({ culprits: ['n2'] })];
+    expect(apply(first, second)).toEqual(['2026-05-05']);
+    expect(apply(first)[0]).toBeUndefined();
   });
 
   it('must name all culprits', () => {

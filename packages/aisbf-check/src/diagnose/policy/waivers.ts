@@ -17,12 +17,25 @@ const daysLeft = (expires: string, now: Date): number =>
 
 const names = (written: string, suspect: Suspect): boolean => written === suspect.level || written === `${suspect.factor}:${suspect.level}`;
 
-/** Every suspect of the finding is named, and every name is a suspect of it. */
-const matches = (waiver: Waiver, finding: Finding): boolean =>
-  currentFindingId(waiver.finding) === finding.id &&
-  finding.culprits.length > 0 &&
-  finding.culprits.every((suspect) => waiver.culprits.some((written) => names(written, suspect))) &&
-  waiver.culprits.every((written) => finding.culprits.some((suspect) => names(written, suspect)));
+const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
+  currentFindingId(waiver.finding) === id &&
+  waiver.culprits.length > 0 &&
+  waiver.culprits.every((written) => culprits.some((suspect) => names(written, suspect)));
+
+const namesAll = (waivers: readonly Waiver[], { culprits }: Finding): boolean =>
+  culprits.every((suspect) => waivers.some((waiver) => waiver.culprits.some((written) => names(written, suspect))));
+
+/**
+ * Returns the waivers that tolerate a finding, the first to expire first. Members of one kind that fail alike make one finding, so a waiver for
+ * each of them counts like one for all. Suspects of different kinds need one waiver that names them together.
+ */
+function waiversFor(finding: Finding, waivers: readonly Waiver[]): readonly Waiver[] {
+  const related = waivers.filter((waiver) => isAbout(waiver, finding));
+  const whole = related.find((waiver) => namesAll([waiver], finding));
+  if (whole !== undefined) return [whole];
+  const isOneKind = new Set(finding.culprits.map(({ factor }) => factor)).size === 1;
+  return isOneKind && namesAll(related, finding) ? related.toSorted((a, b) => a.expires.localeCompare(b.expires)) : [];
+}
 
 /** Of an id that no finding has or had: the nearest one. */
 function unknownId(id: string): readonly string[] {
@@ -64,7 +77,7 @@ function ownFinding(finding: NamedFinding, waiver: Waiver): Finding {
 export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now: Date, narrowed: boolean): readonly Finding[] {
   const live = cluster.waivers.filter((waiver) => !expired(waiver, now));
   const marked = findings.map((finding): Finding => {
-    const waiver = live.find((one) => matches(one, finding));
+    const [waiver] = waiversFor(finding, live);
     if (waiver === undefined) return finding;
     const { reason, link, expires } = waiver;
     return { ...finding, waived: { reason, ...(link === undefined ? {} : { link }), expires, daysLeft: daysLeft(expires, now) } };
@@ -75,7 +88,7 @@ export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now
       ownFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
   const idle = (narrowed ? [] : live)
-    .filter((waiver) => !findings.some((finding) => matches(waiver, finding)))
+    .filter((waiver) => !findings.some((finding) => waiversFor(finding, [waiver]).length > 0 || waiversFor(finding, live).includes(waiver)))
     .map((waiver) => ownFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...late, ...idle];
 }
