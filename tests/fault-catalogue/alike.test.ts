@@ -22,12 +22,16 @@ const random = seededRandom(seed);
 
 const oneOf = <T>(from: readonly T[]): T | undefined => from[Math.floor(random() * from.length)];
 
+const isAutoselect = (route: string | undefined): boolean => route === 'chat-default' || route === 'coding-default';
+
 /** Two places of a fault; where a place is a node and a provider, two nodes and the same provider. */
 function twoTargets(fault: Fault): readonly string[] {
   const all = fault.targets(spec);
   const first = oneOf(all);
   const [, provider] = first?.split('/') ?? [];
-  const second = oneOf(all.filter((target) => target !== first && target.split('/')[1] === provider));
+  const others = all.filter((target) => target !== first && target.split('/')[1] === provider);
+  // The lab has two autoselects. If both are gone, no node has any, and that is the finding configuration-empty.
+  const second = oneOf(isAutoselect(first) ? others.filter((target) => !isAutoselect(target)) : others);
   return first === undefined || second === undefined ? [] : [first, second];
 }
 
