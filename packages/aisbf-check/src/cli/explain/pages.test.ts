@@ -51,7 +51,7 @@ describe('symptom and layer', () => {
       '',
       '## First check',
       '',
-      'Check whether time synchronisation (chrony, ntpd) runs on the machine of NAMES.',
+      'Check whether time synchronisation (chrony, ntpd) runs on the machine of NAMES, and on that of any proxy in front.',
       '',
     ]);
     expect(pages.find(({ id }) => id === 'clock-skew')).toMatchObject({ symptom: 'none of the four', layer: 'node' });
