@@ -1,15 +1,21 @@
-import { allChecks } from '../../checks/registry.js';
 import { isUser, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { oncePer } from '../../model/once.js';
 import { pathOf } from '../../model/path.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import type { Layer } from '../../model/test-case.js';
 
 export type StoreName = 'mysql' | 'redis';
 
-const storeOfLayer: Readonly<Partial<Record<Layer, StoreName>>> = { database: 'mysql', cache: 'redis' };
-const layers = oncePer((checks: typeof allChecks) => new Map(checks.map(({ id, layer }) => [id, layer])));
+/** The store of each built-in check of the layer `database` or `cache`. Reading it from the checks would make `explain` load all of them. */
+export const STORE_OF_CHECK: ReadonlyMap<string, StoreName> = new Map([
+  ['config-convergence', 'mysql'],
+  ['database-state', 'mysql'],
+  ['migration-level', 'mysql'],
+  ['shared-database', 'mysql'],
+  ['isolation', 'redis'],
+  ['prefix-isolation', 'redis'],
+  ['redis-health', 'redis'],
+  ['shared-cache', 'redis'],
+]);
 
 /** The shared stores that a test case needs, by what needs them. */
 export interface NeededStores {
@@ -38,8 +44,7 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
  * a user, which a node looks up there. A global token is in the node's own files.
  */
 export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
-  const layer = layers(allChecks).get(cell.check);
-  const own = layer === undefined ? undefined : storeOfLayer[layer];
+  const own = STORE_OF_CHECK.get(cell.check);
   const probed = verdict.evidence.flatMap((key) => {
     const seen = view.seen.get(key);
     return seen === undefined ? [] : storesIn(seen.question);
