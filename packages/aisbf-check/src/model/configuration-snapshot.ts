@@ -29,7 +29,7 @@ export interface TopicReading {
   readonly items: readonly ConfigurationItem[];
 }
 
-/** What identifies a MySQL database, whichever address leads to it. */
+/** These values identify a MySQL database independently of its address. */
 export interface DatabaseIdentity {
   readonly schema: string;
   /** The host name and port that the server reports. */

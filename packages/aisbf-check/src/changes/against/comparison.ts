@@ -26,7 +26,7 @@ export interface SharedStore {
 
 /** The result of `gate --against`. It is part of the document, so fields are only ever added. */
 export interface Comparison {
-  /** What the texts call the two clusters. */
+  /** Reports use these names for the two clusters. */
   readonly candidate: string;
   readonly reference: string;
   /** The value of `--against`. */
@@ -45,7 +45,7 @@ export interface Comparison {
   readonly notes: readonly string[];
 }
 
-/** What the texts call the two clusters. */
+/** Reports use these names for the two clusters. */
 export type ClusterLabels = Pick<Comparison, 'candidate' | 'reference'>;
 
 export const unacceptedIn = ({ differences }: Pick<Comparison, 'differences'>): readonly ConfigurationDifference[] =>

@@ -8,7 +8,7 @@ export interface TopicRule {
   readonly fieldNoun?: string;
   /** Precedes the value of a field, as in `weight 5`. */
   readonly valueNoun?: string;
-  /** What the cluster file must declare for it. Topics that need `mysql` are read there, and all others on each node. */
+  /** The cluster file must declare this to compare the topic. Topics that need `mysql` are read there, and all others on each node. */
   readonly needs?: ConfigurationSnapshot['declares'][number];
   /** True if the gate is inconclusive when the topic cannot be read although the cluster file declares what it needs. */
   readonly isRequired?: true;

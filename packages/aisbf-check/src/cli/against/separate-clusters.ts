@@ -9,7 +9,7 @@ import type { Reference } from './reference.js';
 export interface SeparateClusters {
   readonly candidate: Cluster;
   readonly reference: Reference;
-  /** What was removed from the two cluster files, for the report. */
+  /** The report lists these parts, which were removed from the two cluster files. */
   readonly notes: readonly string[];
 }
 

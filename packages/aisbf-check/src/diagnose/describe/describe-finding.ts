@@ -5,7 +5,7 @@ import { PLACEHOLDER, type Text, type Wording } from '../findings/definition.js'
 import type { MatchedFinding, NamedFinding } from './named-finding.js';
 import { briefly, inFull, suspectNames } from './suspect-names.js';
 
-/** What the catalogue knows of a finding. */
+/** These fields of a finding come from its definition. */
 export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
 
 type Values = Readonly<Record<string, string | number>>;

@@ -5,7 +5,7 @@ import type { QuotedErrorClass } from '../facts/error-classes.js';
 export interface Parties {
   /** Who tried to connect or to log in. */
   readonly caller: string;
-  /** What it tried to reach. */
+  /** The failed call tried to reach this target. */
   readonly target: string;
   /** Whose words these are. */
   readonly speaker: string;
@@ -20,7 +20,7 @@ interface Advice {
   readonly likely?: (parties: Parties) => readonly LikelyCause[];
 }
 
-/** What to do about each class of quoted errors. */
+/** Each class of quoted errors has its own advice. */
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   proxy: {
     name: 'a proxy error',

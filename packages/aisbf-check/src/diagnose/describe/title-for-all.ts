@@ -24,7 +24,7 @@ function valuesBy(template: string, title: string): Values | undefined {
   return match === null ? undefined : Object.fromEntries(names.map((name, at) => [name, match[at + 1] ?? '']));
 }
 
-/** What stands in the title of a finding for the placeholders of its definition: `{ suspect: 'n3' }`. */
+/** Returns the values that a title has for the placeholders of its definition: `{ suspect: 'n3' }`. */
 export function titleValues(id: string, title: string): Values | undefined {
   for (const template of templatesOf(id)) {
     const values = valuesBy(template, title);

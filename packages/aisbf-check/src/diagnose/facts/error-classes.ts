@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { unique } from '../../judge/result-queries.js';
 
-/** What the words of an error are about, whichever component said them. */
+/** An error message has one of these classes, regardless of the component that returned it. */
 
 /** How the clients in a node quote a provider's status: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
@@ -41,7 +41,7 @@ export type QuotedErrorClass = (typeof CLASSES)[number]['id'];
 /** Nodes say this for many causes, so it does not contradict an error that names one. */
 const VAGUE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
 
-/** What a response says went wrong. A rotation that no member served reports the error of its last attempt. */
+/** Returns the error message of a response. A rotation that no member served reports the error of its last attempt. */
 export const errorTextOf = ({ reading }: Exchange): string => (reading.meaning.lastError ?? reading.words).replace(HELP_LINK, '');
 
 /** The status of a provider, as a node quotes it. 0 if it quotes none. */

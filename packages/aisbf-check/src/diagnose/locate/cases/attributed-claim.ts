@@ -98,7 +98,7 @@ function areServerErrors(view: RunView, { cells }: Attribution): boolean {
 }
 
 /**
- * A route that calls one provider directly cannot be told from that provider, unless the provider is seen to complete a chat. A rotation
+ * A route that calls one provider directly is confounded with that provider, unless the provider is seen to complete a chat. A rotation
  * that succeeds does not show that: another member may have served it.
  */
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
