@@ -12,6 +12,7 @@ import type { Expected, TargetedFault } from './lab.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName } from './lab-options.js';
 import type { LabBalancer, LabNode, SecondMysql } from './lab-parts.js';
+import { omitUndefined } from './omit-undefined.js';
 import type { Warden } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
@@ -38,7 +39,7 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
 function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts): LabAddresses {
   return {
     entry: balancer.url,
-    ...(plan.upstreamHeader === undefined ? {} : { upstreamHeader: plan.upstreamHeader }),
+    ...omitUndefined({ upstreamHeader: plan.upstreamHeader }),
     nodes: Object.fromEntries([...nodes, staging].map((node) => [node.spec.id, node.url])),
     mysql: mysql.endpoint,
     redis: redis.endpoint,
@@ -76,7 +77,7 @@ export function assembleLab(parts: LabParts): RunningLab {
       seconds.push(second);
       return second;
     },
-    ...(parts.docker === undefined ? {} : { docker: parts.docker }),
+    ...omitUndefined({ docker: parts.docker }),
     cluster,
     providerSettings: parts.upstreams.settings,
     startFaults,

@@ -15,6 +15,7 @@ import type { LabNode } from './lab-parts.js';
 import { fakeKind } from './nodes/fake-kind.js';
 import type { NodeKind } from './nodes/node-kind.js';
 import { realKind } from './nodes/real-kind.js';
+import { omitUndefined } from './omit-undefined.js';
 import { proveStarted } from './ready.js';
 import { disguise } from './spec/disguise.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
@@ -36,10 +37,10 @@ export function specFor(
   }
   const { contract = 'aisbf-0.99', release } = options;
   const patience = options.nodeKind === 'real' ? { maxLatencyMs: REAL_LATENCY_MS } : {};
-  const usual = { nodes, contract, ...(release === undefined ? {} : { release }) };
+  const usual = { nodes, contract, ...omitUndefined({ release }) };
   const whole = { ...(options.shape?.spec ?? labSpec(usual)), ...patience };
   const { identities, routes } = options;
-  const spec = narrow(whole, { ...(identities === undefined ? {} : { identities }), ...(routes === undefined ? {} : { routes }) });
+  const spec = narrow(whole, { ...omitUndefined({ identities, routes }) });
   return options.disguise === undefined ? spec : disguise(spec, options.disguise.seed);
 }
 
@@ -165,7 +166,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     nodeKind,
     ...header,
     ...containers,
-    ...(undeclared === undefined ? {} : { undeclared }),
+    ...omitUndefined({ undeclared }),
     ...variation?.plan,
   };
   const lab = await engine.start(plan).catch((cause: unknown) => {

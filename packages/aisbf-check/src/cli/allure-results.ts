@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Attachment } from 'allure-js-commons';
 import type { Check } from '../checks/core/check.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { allureAttachments, allureCase } from '../report/allure/allure-case.js';
 import type { AllureAttachment } from '../report/allure/responses.js';
 import type { Assessment } from '../report/assessment.js';
@@ -33,7 +34,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
         stage: 'finished',
         fullName: own.testCaseId,
         status,
-        statusDetails: { ...(message === undefined ? {} : { message }), ...(trace === undefined ? {} : { trace }), flaky },
+        statusDetails: { ...omitUndefined({ message, trace }), flaky },
         parameters: own.parameters.map((parameter) => ({ ...parameter, excluded: true })),
         attachments: allureAttachments(judged, input).map(attached),
       });

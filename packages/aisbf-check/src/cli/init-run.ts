@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { terminalText } from '../report/terminal-text.js';
 import { doctor } from './doctor-run.js';
 import { UsageError } from './exit-codes.js';
@@ -62,7 +63,7 @@ async function askPerson(
       dialog.say('info', `${shortPath(partialPath(path), io.cwd)} has the values of an earlier dialog; they are filled in.`);
     const asking = {
       dialog,
-      ...(earlier === undefined ? {} : { earlier }),
+      ...omitUndefined({ earlier }),
       look: lookAt(io.env, controller.signal, { file: path, caFiles, ...proxied }),
       isSet: isSetIn(io.env),
       problemOf: (answers: InitAnswers) => problemOf(answers, io.env, path),

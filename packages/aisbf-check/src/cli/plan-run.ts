@@ -2,6 +2,7 @@ import { pick } from 'es-toolkit';
 import { sentinelFirst } from '../checks/scenarios/sentinel-routes.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { caseId } from '../model/case-id.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import { declaredContract } from '../probe/decide.js';
 import { MAX_REPEATED, planRun } from '../probe/plan.js';
@@ -50,13 +51,13 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       requests: plan.worstCase.requests,
       completions: plan.worstCase.completions,
       tokens,
-      ...(cost === undefined ? {} : { cost }),
+      ...omitUndefined({ cost }),
     },
     usual: usual.total,
     repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED : 0 },
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),
-    ...(proxy === undefined ? {} : { proxy }),
+    ...omitUndefined({ proxy }),
     sentinelFirst: sentinelFirst(cluster, contract),
     problems,
   };

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import type { Contract } from '../contracts/contract.js';
 import { contractFor } from '../contracts/registry.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { declaredContract } from '../probe/decide.js';
 import { leavesCases } from '../probe/plan.js';
 import type { Narrowed } from '../record/scope-of-run.js';
@@ -97,5 +98,5 @@ export function select(all: readonly Check[], cluster: Cluster, options: Selecti
 /** What a run of this selection is narrowed to, as its record says it. */
 export function narrowedBy(selected: Selected, vantage: string | undefined): Narrowed {
   const selection = selectionOf(selected);
-  return { ...(selection === undefined ? {} : { selection }), ...(vantage === undefined ? {} : { vantage }) };
+  return { ...omitUndefined({ selection, vantage }) };
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
 import { ADDRESS_TOO_LONG, expand, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
@@ -61,7 +62,7 @@ function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolve
   };
   const [http, https] = [server(VARIABLES.http), server(VARIABLES.https)];
   if (problems.length > 0) return { ok: false, problems: [...new Set(problems)] };
-  const servers = { ...(http === undefined ? {} : { http }), ...(https === undefined ? {} : { https }) };
+  const servers = { ...omitUndefined({ http, https }) };
   return { ok: true, value: { by, source: 'env', ...servers, noProxy: listIn(env[said(EXCEPTIONS) ?? ''] ?? '') } };
 }
 

@@ -1,3 +1,5 @@
+import { omitUndefined } from '../model/omit-undefined.js';
+
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -107,7 +109,7 @@ export function expandShortForms(written: unknown): unknown {
     name: DEFAULT_NAME,
     ...value,
     ...(nodes === undefined ? {} : { nodes: nodesOf(nodes) }),
-    ...(long === undefined ? {} : { identities: long }),
+    ...omitUndefined({ identities: long }),
     ...(routes === undefined ? {} : { routes: routesOf(routes, callersAmong(long ?? [])) }),
   };
 }

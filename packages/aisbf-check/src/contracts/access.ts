@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { Refusal } from '../model/refusal.js';
 import { refusalOf } from './refusals.js';
 import type { ResponseView } from './response-view.js';
@@ -37,7 +38,7 @@ const rules = (
   endpoints.map((endpoint) => ({
     caller,
     endpoint,
-    ...(scope === undefined ? {} : { scope }),
+    ...omitUndefined({ scope }),
     ...told,
     citation: `docs/internals/aisbf ${citation}`,
   }));

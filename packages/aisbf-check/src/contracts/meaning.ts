@@ -1,3 +1,4 @@
+import { omitUndefined } from '../model/omit-undefined.js';
 import { oncePer } from '../model/once.js';
 import { shortened } from '../model/shortened.js';
 import type { ChatMeaning, ResponseView } from './contract.js';
@@ -69,7 +70,7 @@ function meaningOfMadeUp(response: ResponseView): ChatMeaning | undefined {
   return completion(hasUse, {
     ...(id && { completionId: id }),
     text: textOf(choices[0]?.message.content),
-    ...(provider !== undefined && { servedBy: provider }),
+    ...omitUndefined({ servedBy: provider }),
     ...(failedOver(response.json) && { failedOver: true as const }),
     ...(typeof total === 'number' && { totalTokens: total }),
   });
@@ -82,7 +83,7 @@ function attempts(said: string): Pick<ChatMeaning, 'failedProviders' | 'skippedP
   const lastError = /^\*\*Last error:\*\*\n(?!None$)(.+)$/m.exec(said)?.[1];
   return {
     ...(members.length > 0 && (tried ? { failedProviders: members } : { skippedProviders: members })),
-    ...(lastError !== undefined && { lastError }),
+    ...omitUndefined({ lastError }),
   };
 }
 
@@ -136,7 +137,7 @@ function meaningOfForeign(response: ResponseView, sent: ChatRouting | undefined)
 /** @param mayEndEarly the release drops the end of this provider's streams, so a stream without an end is complete */
 export function meaningOfStream(response: ResponseView, mayEndEarly = false): ChatMeaning {
   const stream = readStream(response.body);
-  const more = { text: stream.text, ...(stream.id !== undefined && { completionId: stream.id }) };
+  const more = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
   if (stream.error !== undefined) {
     /* the headers were out already; the text is the one that a plain answer would have had under 500 */
     return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', true, firstLine(stream.error), more);
@@ -155,7 +156,7 @@ export function meaningOfStream(response: ResponseView, mayEndEarly = false): Ch
   return completion(stream.isUseful || !stream.finished, {
     ...more,
     ...(stream.provider !== undefined && { servedBy: stream.provider, failedOver: true as const }),
-    ...(stream.totalTokens !== undefined && { totalTokens: stream.totalTokens }),
+    ...omitUndefined({ totalTokens: stream.totalTokens }),
   });
 }
 

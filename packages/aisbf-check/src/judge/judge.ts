@@ -6,6 +6,7 @@ import { soleCallersIn } from '../checks/core/sole-callers.js';
 import type { Contract } from '../contracts/contract.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Observation } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { Factors } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
@@ -45,7 +46,7 @@ function afterInterruption(result: TestResult, missing: number, seen: Responses)
     reason: `the run ended before ${missing} of its probes were sent`,
     evidence: [],
     data: { because: 'interrupted' },
-    ...(result.factors === undefined ? {} : { factors: result.factors }),
+    ...omitUndefined({ factors: result.factors }),
   };
 }
 
@@ -76,10 +77,7 @@ function resultsOf(open: readonly Open[], ctx: CheckContext, record: RunRecord, 
 }
 
 const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
-  ...(testCase.node === undefined ? {} : { node: testCase.node }),
-  ...(testCase.identity === undefined ? {} : { identity: testCase.identity }),
-  ...(testCase.route === undefined ? {} : { route: testCase.route }),
-  ...(testCase.entry === undefined ? {} : { entry: testCase.entry }),
+  ...omitUndefined({ node: testCase.node, identity: testCase.identity, route: testCase.route, entry: testCase.entry }),
   ...result.factors,
 });
 
@@ -115,7 +113,7 @@ export function judgeRecord(
     cluster,
     contract,
     seed,
-    ...(soleCallers === undefined ? {} : { soleCallers }),
+    ...omitUndefined({ soleCallers }),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
   const all = seenOf(record.observations);

@@ -1,6 +1,7 @@
 import { pauseAfter } from '../checks/core/retries.js';
 import { shows } from '../checks/core/sight.js';
 import type { ConvergenceResponse, Outcome, Watched } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../model/probe-request.js';
 import { forbiddenEffect, withheld } from './gate.js';
 import { knownSilence } from './look-ups.js';
@@ -105,7 +106,7 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
     if (shown || over) {
       session.observe(send, outcome, fromMs, sent);
       return {
-        ...(node === undefined ? {} : { node }),
+        ...omitUndefined({ node }),
         asked: probed,
         lastMs: sentMs,
         ...(shown ? { shown: { askedMs: sentMs, cameMs } } : {}),

@@ -8,6 +8,7 @@ import { httpResponseOf, responseView } from '../contracts/http-response.js';
 import { readResponse } from '../contracts/reading.js';
 import { contractFor, type Variant } from '../contracts/registry.js';
 import { requestKey } from '../model/key.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js';
 import type { ContractDecided } from '../record/events.js';
 
@@ -65,8 +66,7 @@ function sightingOf(node: string, cluster: Cluster, seen: Responses): Sighting {
     .find((told) => told !== undefined);
   return {
     node,
-    ...(root === undefined ? {} : { root }),
-    ...(version === undefined ? {} : { version }),
+    ...omitUndefined({ root, version }),
     ...(health?.status === undefined
       ? {}
       : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway }),

@@ -8,6 +8,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ObserverHealth } from '../model/observer-health.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { packageInfo } from '../model/package-info.js';
 import type { Secret } from '../model/secret.js';
 import type { TestCase } from '../model/test-case.js';
@@ -102,8 +103,7 @@ async function drive(
     cluster: omit(cluster, ['notify']),
     checks: listed,
     ...(selection ? { selection } : {}),
-    ...(vantage === undefined ? {} : { vantage }),
-    ...(replayOf === undefined ? {} : { replayOf }),
+    ...omitUndefined({ vantage, replayOf }),
     ...(shard === undefined ? {} : { shard: { ...shard, run: given } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
@@ -127,12 +127,12 @@ async function drive(
       cells: cells.map(({ cell }) => cell),
       notApplicable,
       worstCase,
-      ...(share === undefined ? {} : { share }),
+      ...omitUndefined({ share }),
       ...pick(plan, ['completionsForAll']),
     };
     emit(planned);
     const soleCallers = soleCallersIn(planned);
-    const ctx: CheckContext = { ...all, ...(soleCallers === undefined ? {} : { soleCallers }) };
+    const ctx: CheckContext = { ...all, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
     const judge = function* ({ check, cell }: PlannedCase) {
       const work = judgeCase(check, cell, ctx);
@@ -161,7 +161,7 @@ function endOf(session: Session, begin: Date, observer: ObserverHealth, interrup
     durationMs,
     spent: session.budget.spent,
     observer,
-    ...(interrupted === undefined ? {} : { interrupted }),
+    ...omitUndefined({ interrupted }),
     ...(problems.length > 0 ? { problems } : {}),
   };
 }

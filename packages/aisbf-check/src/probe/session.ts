@@ -5,6 +5,7 @@ import type { CheckContext } from '../checks/core/check.js';
 import { asNobody, getRequest, toNode } from '../checks/probes/http.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { Secret } from '../model/secret.js';
 import { Leftovers, type TestDataEvent } from '../model/test-data.js';
@@ -177,9 +178,7 @@ export class Session {
       outcome,
       attempt,
       ...traced,
-      ...(waited === undefined ? {} : { waited }),
-      ...(admission === undefined ? {} : { admission }),
-      ...(sideProbe === undefined ? {} : { sideProbe }),
+      ...omitUndefined({ waited, admission, sideProbe }),
       round: this.round,
       at,
       atMs: fromMs,

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { RunRecord, RunStarted } from './events.js';
 
 /** Whether it has only a part of the test cases, by a selection or as one of several shards. */
@@ -24,5 +25,5 @@ export function gapsIn({ merged, started: { vantage } }: RunRecord): readonly Ga
   if (missing.length === 0) return [];
   const all = planned[0]?.planned?.share?.of ?? 0;
   const testCases = all - planned.reduce((sum, part) => sum + (part.planned?.cells.length ?? 0), 0);
-  return [{ missing, of, testCases, ...(vantage === undefined ? {} : { vantage }) }];
+  return [{ missing, of, testCases, ...omitUndefined({ vantage }) }];
 }

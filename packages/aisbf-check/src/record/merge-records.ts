@@ -1,4 +1,5 @@
 import { groupBy, omit } from 'es-toolkit';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { RunRecord, RunStarted } from './events.js';
 import { demandOneRun, demandSameNodes, demandVantages } from './mergeable.js';
 import { mergedEnd } from './merged-end.js';
@@ -15,13 +16,12 @@ function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: Ru
   const judged = parts.flatMap((part) => part.judged ?? []);
   const compared = parts.find((part) => part.started.compared !== undefined)?.started.compared;
   return {
-    started: { ...started, at: first?.started.at ?? started.at, ...(compared === undefined ? {} : { compared }) },
+    started: { ...started, at: first?.started.at ?? started.at, ...omitUndefined({ compared }) },
     observations: parts.flatMap(({ observations }) => observations),
     merged: { by, parts },
-    ...(decided === undefined ? {} : { decided }),
-    ...(planned === undefined ? {} : { planned }),
+    ...omitUndefined({ decided, planned }),
     ...(judged.length === 0 ? {} : { judged }),
-    ...(ended === undefined ? {} : { ended }),
+    ...omitUndefined({ ended }),
   };
 }
 

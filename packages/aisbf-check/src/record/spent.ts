@@ -1,4 +1,5 @@
 import type { Observation } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import type { RunRecord, Spent } from './events.js';
 import { sumOf } from './merged-end.js';
@@ -57,5 +58,5 @@ export function neededBy(record: RunRecord): Spent {
   if (spent.tokens === undefined) return once;
   const tokens = again.reduce((left, { request, outcome }) => left - tokensOf(request, outcome), spent.tokens);
   const cost = costOf(tokens, started.cluster.budget ?? {});
-  return { ...once, tokens, ...(cost === undefined ? {} : { cost }) };
+  return { ...once, tokens, ...omitUndefined({ cost }) };
 }

@@ -4,6 +4,7 @@ import { isUndeclared } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { groupedBy, text, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 
 /** A line of the cluster file, or an option, that would make the run test more. */
@@ -98,7 +99,7 @@ export function additionsOf(view: RunView): readonly Addition[] {
   return [...groupedBy(needs, ({ label }) => label)]
     .map(([label, own]): Addition => {
       const example = own[0]?.example;
-      return { label, ...(example === undefined ? {} : { example }), checks: unique(own.map(({ check }) => check)) };
+      return { label, ...omitUndefined({ example }), checks: unique(own.map(({ check }) => check)) };
     })
     .sort((a, b) => Number(a.example !== undefined) - Number(b.example !== undefined) || b.checks.length - a.checks.length);
 }

@@ -5,6 +5,7 @@ import { isUndeclared } from '../checks/core/results.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { canPass, exitCodeOf } from '../diagnose/policy/exit-code.js';
 import type { RunView } from '../judge/run-view.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { Severity } from '../model/test-case.js';
 import { gapsIn } from '../record/gaps.js';
 import { neededBy } from '../record/spent.js';
@@ -74,14 +75,14 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     findings,
     checks: summaries.map((summary) => sayNeeds(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),
-    ...(comparison === undefined ? {} : { comparison }),
+    ...omitUndefined({ comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
     inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: neededBy(view.record),
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
-    ...(proxy === undefined ? {} : { proxy }),
+    ...omitUndefined({ proxy }),
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),

@@ -14,6 +14,7 @@ import { type CaseId, caseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
@@ -173,11 +174,9 @@ function recordOf(events: readonly RunEvent[], path: string | undefined): RunRec
   return {
     started,
     observations: only('observed').map(({ observation }) => observation),
-    ...(path === undefined ? {} : { path }),
-    ...(decided === undefined ? {} : { decided }),
-    ...(planned === undefined ? {} : { planned }),
+    ...omitUndefined({ path, decided, planned }),
     ...(repeated.length === 0 ? {} : { repeated }),
-    ...(ended === undefined ? {} : { ended }),
+    ...omitUndefined({ ended }),
   };
 }
 
@@ -213,12 +212,14 @@ async function recordRun(
   const looksEarly = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const early = looksEarly ? new EarlyFindings(checks, options) : undefined;
   const runOptions = {
-    ...(options.now === undefined ? {} : { now: options.now }),
-    ...(options.seed === undefined ? {} : { seed: options.seed }),
-    ...(options.vantage === undefined ? {} : { vantage: options.vantage }),
-    ...(options.replayOf === undefined ? {} : { replayOf: options.replayOf }),
-    ...(options.shard === undefined ? {} : { shard: options.shard }),
-    ...(selection === undefined ? {} : { selection }),
+    ...omitUndefined({
+      now: options.now,
+      seed: options.seed,
+      vantage: options.vantage,
+      replayOf: options.replayOf,
+      shard: options.shard,
+      selection,
+    }),
     onJudged: options.onJudged,
     onWaiting: options.onWaiting,
     onTestData: options.onTestData,

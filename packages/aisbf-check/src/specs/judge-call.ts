@@ -8,6 +8,7 @@ import { capturedValue } from '../contracts/captured-value.js';
 import { exchangeOf, hasResponse, type Responded } from '../contracts/exchange.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
 import { evaluateCompletion } from './expect/chat-assertions.js';
@@ -61,7 +62,7 @@ function failedProvidersOf(request: HttpRequest, observation: Observation): Spec
 /** Returns the passed result of a response, with the node and the provider that it came from. A failed chat also gives its code. */
 function* describeExchange({ ctx }: StepCall, { request, http }: Responded): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
   const servedNode = http.servedBy?.node;
-  const base = pass('', [request.key], { status: http.status, ...(servedNode !== undefined && { servedNode }) });
+  const base = pass('', [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
   if (request.chat === undefined || request.chat.isOtherInference === true) return { base };
   const { status, code, data } = yield* chatResult(ctx, request);
   const { failedProviders: _listedInResponse, ...chatData } = data;

@@ -3,6 +3,7 @@ import { type Judging, together } from '../checks/core/judging.js';
 import { toNode } from '../checks/probes/http.js';
 import { capturedValue } from '../contracts/captured-value.js';
 import { destinationName, digest } from '../model/key.js';
+import { omitUndefined } from '../model/omit-undefined.js';
 import { oncePer } from '../model/once.js';
 import type { Destination } from '../model/probe-request.js';
 import type { Spec, SpecStep } from '../model/spec.js';
@@ -107,7 +108,7 @@ export class TestRun {
 
   #variablesFor(step: SpecStep, to: Destination, known: Variables): Variables {
     const username = usernameOf(this.#test.ctx, step.as ?? this.#test.identity);
-    return { node: destinationName(to), ...(username !== undefined && { username }), ...known };
+    return { node: destinationName(to), ...omitUndefined({ username }), ...known };
   }
 
   #call(step: SpecStep, to: Destination, pollCount: number, pauseMs: number | undefined): StepCall {
@@ -138,7 +139,7 @@ export class TestRun {
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
       ...(step.effect === 'spends' && expectsProviderError(step) && { mayFailProvider: true }),
       ...(timeLimitsOf(step).length > 0 && { isTimed: true }),
-      ...(timeoutMs !== undefined && { timeoutMs }),
+      ...omitUndefined({ timeoutMs }),
       ...(secretCaptures.length > 0 && { secretCaptures }),
       ...(step.effect === 'mutates' && !isCleanup && { writes }),
       ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),

@@ -1,4 +1,5 @@
 import type { LabInternals } from '../lab-internals.js';
+import { omitUndefined } from '../omit-undefined.js';
 
 /** The names that earlier versions had directly on the lab. */
 export interface DeprecatedNames {
@@ -22,5 +23,5 @@ export interface DeprecatedNames {
 
 export function deprecatedNames(internals: LabInternals): DeprecatedNames {
   const { secrets, warden, tables, secondMysql, docker, cluster, startFaults, expected } = internals;
-  return { secrets, warden, tables, secondMysql, ...(docker === undefined ? {} : { docker }), cluster, faults: startFaults, expected };
+  return { secrets, warden, tables, secondMysql, ...omitUndefined({ docker }), cluster, faults: startFaults, expected };
 }

@@ -5,6 +5,7 @@ import { demandEngine, demandNodeKind, findFault, findTarget, parseRequest } fro
 import { clearResponseCaches } from '../faults/forget-keys.js';
 import { proveInForce } from '../faults/with-faults.js';
 import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
 const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
@@ -88,7 +89,7 @@ export class FaultInjector {
     const { fault, place } =
       typeof request === 'object'
         ? findTarget(request, on, spec)
-        : findFault({ ...parseRequest(String(request)), ...(on === undefined ? {} : { place: on }) }, spec);
+        : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: on }) }, spec);
     demandNodeKind(fault, nodeKind);
     demandEngine(fault, engine);
     return fault.on(this.#lab, place);

@@ -5,6 +5,7 @@ import { runnable } from 'aisbf-check/commands';
 import { scriptSchema } from 'fake-aisbf/upstreams';
 import type { Lab } from '../lab.js';
 import type { EngineName, LabContract, LabOptions, NodeKindName } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { labFrom } from '../reproduce/lab-file.js';
 import { startLab } from '../start-lab.js';
 import { readDataFile } from '../user-files/read-data-file.js';
@@ -85,9 +86,7 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
   if (database === undefined && cache === undefined && balancer === undefined) return {};
   return {
     containers: {
-      ...(database === undefined ? {} : { database }),
-      ...(cache === undefined ? {} : { cache }),
-      ...(balancer === undefined ? {} : { balancer }),
+      ...omitUndefined({ database, cache, balancer }),
     },
   };
 }
@@ -114,10 +113,10 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     ...containersOf(options),
     nodeKind: options.nodeKind,
     contract: options.contract,
-    ...(options.release === undefined ? {} : { release: options.release }),
+    ...omitUndefined({ release: options.release }),
     repair: options.repair ?? false,
     faults: [...(from.faults ?? []), ...options.fault],
-    ...(options.variation === undefined ? {} : { variation: options.variation }),
+    ...omitUndefined({ variation: options.variation }),
     script: [...script, ...(from.script ?? [])],
     log: say,
   };

@@ -3,6 +3,7 @@ import { availableParallelism, freemem } from 'node:os';
 import type { Io } from 'aisbf-check/commands';
 import { onInterrupt, takesColor } from 'aisbf-check/commands';
 import type { EngineName, NodeKindName } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { caseName, isQuiet, isRight, sizeText } from '../score/case.js';
 import type { ScoreOptions } from '../score/plan.js';
 import { runScore, type ScoreProgress } from '../score/run-score.js';
@@ -90,17 +91,16 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
     nodeKind: options.nodeKind,
     repair: options.repair ?? false,
     faults: options.fault,
-    ...(options.sample === undefined ? {} : { sample: options.sample }),
+    ...omitUndefined({ sample: options.sample }),
     oneTarget: options.oneTarget ?? false,
     drawnSizes: options.drawnSizes ?? false,
     healthy: options.healthy ?? (options.fault.length > 0 || options.draws !== undefined ? 0 : usual),
     otherClients: options.otherClients ?? 0,
-    ...(options.completions === undefined ? {} : { completions: options.completions }),
+    ...omitUndefined({ completions: options.completions }),
     seed,
     draws: options.draws ?? 0,
     jobs: Math.max(1, options.jobs ?? jobsFor(options)),
-    ...(options.release === undefined ? {} : { release: options.release }),
-    ...(options.records === undefined ? {} : { records: options.records }),
+    ...omitUndefined({ release: options.release, records: options.records }),
   };
   io.stderr.write(`score: seed ${seed}, ${plan.jobs} labs at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
   using interrupt = onInterrupt(io.stderr);

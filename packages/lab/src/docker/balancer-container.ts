@@ -8,6 +8,7 @@ import type { LabBalancer } from '../lab-parts.js';
 import type { BalancerUpstream } from '../net/balancer.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { startWire } from '../net/wire.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { LabImages } from './images.js';
@@ -51,7 +52,7 @@ export async function startBalancerContainer(ground: Ground, options: BalancerCo
     ejecting: false,
     retrying: false,
     ownPort: portOf(1),
-    ...(options.header === undefined ? {} : { header: options.header }),
+    ...omitUndefined({ header: options.header }),
   };
   await mkdir(folder, { recursive: true });
   await writeFile(file, program.render(state));

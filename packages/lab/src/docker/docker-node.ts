@@ -5,6 +5,7 @@ import { writeHome } from '../files/write-home.js';
 import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
 import type { NodeKind } from '../nodes/node-kind.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
@@ -127,11 +128,7 @@ export function createDockerNode(ground: Ground, options: DockerNodeOptions): Do
         ports: [NODE_PORT],
         readyTimeoutMs: launch.readyTimeoutMs,
         ready: async (view) => (await send(`http://${view.addressIn(network)}:${NODE_PORT}/`, { timeoutMs: 2000 })).status === 200,
-        ...(launch.workingDir === undefined ? {} : { workingDir: launch.workingDir }),
-        ...(user === undefined ? {} : { user }),
-        ...(extras.tmpfs === undefined ? {} : { tmpfs: extras.tmpfs }),
-        ...(extras.memory === undefined ? {} : { memory: extras.memory }),
-        ...(extras.ends === undefined ? {} : { ends: extras.ends }),
+        ...omitUndefined({ workingDir: launch.workingDir, user, tmpfs: extras.tmpfs, memory: extras.memory, ends: extras.ends }),
       });
       follow();
     },

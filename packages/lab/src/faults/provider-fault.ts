@@ -1,5 +1,6 @@
 import type { Behaviour } from 'fake-aisbf/upstreams';
 import type { Lab } from '../lab.js';
+import { omitUndefined } from '../omit-undefined.js';
 import type { Reply } from '../send.js';
 import { send } from '../send.js';
 import type { LabSpec } from '../spec/spec.js';
@@ -42,7 +43,7 @@ export function providerFault({ id, title, behaviour, shows, patienceMs, waits }
     title,
     released: true,
     at: 'provider',
-    ...(waits === undefined ? {} : { waits }),
+    ...omitUndefined({ waits }),
     nodes: (spec) => spec.nodes.map((node) => node.id),
     setup: (setup, { place: target }) => dependingOn(setup, target),
     async started({ lab, place: target }) {

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import type { Undeclared } from '../lab-options.js';
 import type { Endpoint } from '../net/endpoint.js';
+import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { DASHBOARD_ACCOUNT } from './build-setup.js';
 import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
@@ -110,7 +111,7 @@ function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
     username: identity.username,
     scope: identity.scope ?? 'both',
     role: identity.role ?? 'user',
-    ...(identity.harness === undefined ? {} : { harness: identity.harness }),
+    ...omitUndefined({ harness: identity.harness }),
     token,
   };
 }
@@ -159,7 +160,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     ...(spec.contract === 'aisbf-0.99' ? { release: spec.release } : {}),
     entry: {
       url: addresses.entry,
-      ...(addresses.upstreamHeader === undefined ? {} : { upstreamHeader: addresses.upstreamHeader }),
+      ...omitUndefined({ upstreamHeader: addresses.upstreamHeader }),
       maxBodyBytes: MAX_BODY_BYTES,
     },
     nodes: inOrder(spec.nodes, spec.order?.nodes).map((node) => ({ id: node.name, url: url(node.id), mysqlHost: node.host })),

@@ -5,6 +5,7 @@ import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { serverSeed } from '../files/seed-sql.js';
 import { type BalancerUpstream, startBalancer } from '../net/balancer.js';
 import { startWire } from '../net/wire.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { startWarden, type Warden } from '../process/warden.js';
 import { findBinary } from '../stores/find-binary.js';
 import { installAdvice } from '../stores/install-advice.js';
@@ -38,7 +39,7 @@ async function build(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => surroundNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
   const behind = balancerUpstreams(spec, nodes, '127.0.0.1');
-  const proxy = await startBalancer({ upstreams: behind, ...(plan.upstreamHeader === undefined ? {} : { header: plan.upstreamHeader }) });
+  const proxy = await startBalancer({ upstreams: behind, ...omitUndefined({ header: plan.upstreamHeader }) });
   const balancer = {
     url: proxy.url,
     upstreams: createEdits<readonly BalancerUpstream[]>(behind, (now) => proxy.setUpstreams(now)),

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { canBind, holdPort, LOOPBACK, type PortHold, portOf } from 'fake-aisbf/net';
+import { omitUndefined } from '../omit-undefined.js';
 import type { Endpoint } from './endpoint.js';
 import { pump } from './pump.js';
 import { Toxics } from './toxics.js';
@@ -181,7 +182,7 @@ class ProxyWire implements StartedWire {
       ...this.#target(),
       noDelay: true,
       allowHalfOpen: true,
-      ...(this.#from === undefined ? {} : { localAddress: this.#from }),
+      ...omitUndefined({ localAddress: this.#from }),
     });
     this.#keep(target);
     // Since the client last said something.

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { omitUndefined } from '../omit-undefined.js';
 import { FOLDER_VARIABLE } from './lab-folder.js';
 import type { Warden } from './warden.js';
 
@@ -72,7 +73,7 @@ async function spawned({ name, command, args, env, cwd, warden }: ChildOptions, 
       detached: true,
       stdio: ['ignore', log, log],
       env: { ...env, [FOLDER_VARIABLE]: warden.dir },
-      ...(cwd === undefined ? {} : { cwd }),
+      ...omitUndefined({ cwd }),
     });
     const { pid } = child;
     if (pid !== undefined) warden.adopt(pid);

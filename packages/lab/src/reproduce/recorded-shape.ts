@@ -1,6 +1,7 @@
 import type { Cluster, Contract, Identity, Route, RunView } from 'aisbf-check';
 import { DEFAULT_RELEASE, RELEASES, releaseLike } from 'fake-aisbf/releases';
 import type { Undeclared } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { labSpec } from '../spec/lab-spec.js';
 import type { LabSpec, SpecAutoselect, SpecIdentity, SpecProvider, SpecRotation, SpecRoute } from '../spec/spec.js';
 import { type RecordedListings, recordedListings } from './recorded-listings.js';
@@ -97,8 +98,7 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
     kind,
     username: username ?? id,
     role: role ?? 'user',
-    ...(scope === undefined ? {} : { scope }),
-    ...(harness === undefined ? {} : { harness }),
+    ...omitUndefined({ scope, harness }),
     ...(target === undefined ? {} : { own: providerOf(target.id, undefined, MODEL) }),
   };
 }
@@ -128,8 +128,7 @@ function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster
   const { production, staging } = environments;
   const named = (name: string, cachePrefix: string | undefined, responsePrefix: string | undefined) => ({
     name,
-    ...(cachePrefix === undefined ? {} : { cachePrefix }),
-    ...(responsePrefix === undefined ? {} : { responsePrefix }),
+    ...omitUndefined({ cachePrefix, responsePrefix }),
   });
   return {
     production: { ...production, ...named(environment, redis?.cachePrefix, redis?.responsePrefix) },

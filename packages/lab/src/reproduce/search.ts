@@ -2,6 +2,7 @@ import { type Assessment, type Document, type Finding, fingerprintOf } from 'ais
 import { checksThatShow } from 'aisbf-check/runs';
 import type { Lab } from '../lab.js';
 import type { EngineName, LabOptions, NodeKindName } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { checkLab } from '../score/diagnose-lab.js';
 import { StandingLab } from '../score/standing-lab.js';
 import { type Candidate, candidatesFor, type Wanted } from './candidates.js';
@@ -92,7 +93,7 @@ async function tryOn(lab: Lab, candidates: readonly Candidate[], recorded: Asses
       likeness: likenessOf(recorded.view, view),
       findsTheSame,
       found: document.findings.map(({ title }) => title),
-      ...(checks === undefined ? {} : { checks }),
+      ...omitUndefined({ checks }),
     };
   } catch (error) {
     trial = { ...trial, failed: error instanceof Error ? error.message : String(error) };

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { knownFaults } from '../faults/registry.js';
 import type { LabOptions } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { startLab } from '../start-lab.js';
 import type { FaultCase, FaultOutcome, HealthyOutcome } from './case.js';
 import { faultCases, healthyCases, type ScoreOptions } from './plan.js';
@@ -28,7 +29,7 @@ export async function work<T>(left: T[], signal: AbortSignal | undefined, one: (
 }
 
 function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOptions {
-  return { engine, nodeKind, repair, ...(release === undefined ? {} : { release }) };
+  return { engine, nodeKind, repair, ...omitUndefined({ release }) };
 }
 
 /** Labs beside the others for faults whose diagnosis mostly waits: they take minutes and hardly any processor, once they stand. */

@@ -1,6 +1,7 @@
 import { findFault } from '../faults/find-fault.js';
 import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { seededRandom } from '../spec/seeded-random.js';
 import type { FaultCase, FaultOutcome } from './case.js';
 import { diagnoseLab } from './diagnose-lab.js';
@@ -52,7 +53,7 @@ export async function scoreFault(
     target,
     seed === undefined ? undefined : seededRandom(seed),
   );
-  const of = { id, place: target, ...(size === undefined ? {} : { size }) };
+  const of = { id, place: target, ...omitUndefined({ size }) };
   let outcome: FaultOutcome = { ...of, ...NOTHING, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
     await withFaults([targeted], async () => {

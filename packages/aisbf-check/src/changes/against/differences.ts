@@ -1,5 +1,6 @@
 import { uniq } from 'es-toolkit';
 import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { listed } from '../listed.js';
 import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
@@ -97,7 +98,7 @@ function differenceOf(place: DifferenceKey, reference: Variants, candidate: Vari
   // Two clusters whose nodes disagree in the same way are not known to be equal: each may serve another mix.
   const isInconsistent = reference.size > 1 || candidate.size > 1;
   if (from === to && !isInconsistent) return [];
-  const key = { ...place, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+  const key = { ...place, ...omitUndefined({ from, to }) };
   return [
     { ...key, isInconsistent, text: isInconsistent ? inconsistencyText(key, reference, candidate, labels) : differenceText(key, labels) },
   ];

@@ -13,6 +13,7 @@ import {
   type RedisUse,
   type TopicReading,
 } from '../../model/configuration-snapshot.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { rowsOf } from '../sources.js';
 import { comparable } from '../state.js';
 import { infoOf, variablesOf } from '../topics/stores.js';
@@ -47,7 +48,7 @@ function databaseOf(view: RunView): DatabaseIdentity | undefined {
   return {
     schema,
     host: `${hostname}:${port}`,
-    ...(uuid === undefined ? {} : { uuid }),
+    ...omitUndefined({ uuid }),
     ...(startedAt === undefined ? {} : { startedAt: Number(startedAt) }),
   };
 }
@@ -74,7 +75,6 @@ export function snapshotOf(view: RunView): ConfigurationSnapshot {
     declares: [...(globalIdentities(cluster).length > 0 ? (['global'] as const) : []), ...(cluster.mysql ? (['mysql'] as const) : [])],
     topics: readingsOf(view, TOPIC_READERS),
     names: readingsOf(view, NAME_READERS),
-    ...(database === undefined ? {} : { database }),
-    ...(redis === undefined ? {} : { redis }),
+    ...omitUndefined({ database, redis }),
   };
 }

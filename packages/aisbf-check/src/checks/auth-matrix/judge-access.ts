@@ -1,6 +1,7 @@
 import { meetsAccess, showsLetIn } from '../../contracts/access.js';
 import type { ResponseView } from '../../contracts/contract.js';
 import { refusalText } from '../../contracts/refusals.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
@@ -40,9 +41,8 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
   const { refusal } = reading;
   const said = `${node} responds to ${nameOf(access)} with ${status}${refusal === undefined ? '' : ` ${refusalText(refusal)}`} at ${request.method} ${request.path}`;
   const kind = client.identity?.kind;
-  const data = { endpoint, status, expected: rule.status, ...(kind === undefined ? {} : { kind }) };
-  if (meetsAccess(rule, view))
-    return pass(`${said}, as the contract says`, evidence, { ...data, ...(refusal === undefined ? {} : { refusal }) });
+  const data = { endpoint, status, expected: rule.status, ...omitUndefined({ kind }) };
+  if (meetsAccess(rule, view)) return pass(`${said}, as the contract says`, evidence, { ...data, ...omitUndefined({ refusal }) });
   if (refusal !== undefined) {
     const wanted = rule.refusal ?? 'let in';
     const isUnknown = refusal === 'unknown-token' && client.identity !== undefined;

@@ -1,5 +1,6 @@
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse, httpExchanges } from '../../contracts/exchange.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Delay, delayPatternOf } from '../../patterns/delay-pattern.js';
 import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
@@ -68,6 +69,6 @@ export function* withPattern(ctx: CheckContext, result: Result): Judging<Result>
   return fail('delayed', reason, evidence, {
     delay: pattern === 'slow' && !node && read.request.fresh ? howSlow(own, ms) : pattern,
     ms,
-    ...(node === undefined ? {} : { servedNode: node }),
+    ...omitUndefined({ servedNode: node }),
   });
 }

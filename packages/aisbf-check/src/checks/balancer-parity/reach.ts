@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { oncePer } from '../../model/once.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -24,7 +25,7 @@ function* judgeByOthers(ctx: CheckContext, traffic: RootTraffic, node: string): 
   const [own, reached] = [tally(nodesMet(traffic.balanced)), tally(nodesMet(all))];
   const by = all.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
   const declared = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
-  const data = { requests: all.length, reached, by, ...(declared === undefined ? {} : { standby: declared }) };
+  const data = { requests: all.length, reached, by, ...omitUndefined({ standby: declared }) };
   const met = Object.keys(reached);
   const here = reached[node] ?? 0;
   const one = `all ${traffic.balanced.length} requests of this client went to ${Object.keys(own).join(', ') || 'others'}`;

@@ -2,6 +2,7 @@ import type { ResponseView } from '../../contracts/contract.js';
 import { clientRateLimitSchema } from '../../contracts/schemas.js';
 import { destinationName } from '../../model/key.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 
@@ -33,7 +34,7 @@ const QUERY_FAILED: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-error'
 function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, named: string, evidence: readonly string[]): ProbeResult {
   const { class: errorClass, message, setting } = outcome;
   const store = setting?.startsWith('mysql') === true ? 'MySQL' : setting?.startsWith('redis') === true ? 'Redis' : named;
-  const data = { class: errorClass, message, ...(setting === undefined ? {} : { setting }) };
+  const data = { class: errorClass, message, ...omitUndefined({ setting }) };
   const access = ACCESS[errorClass];
   if (access !== undefined)
     return unknown('store-access', `${store} ${access}${setting === undefined ? '' : ` in ${setting}`}: ${message}`, evidence, data);

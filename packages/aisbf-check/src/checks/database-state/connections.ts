@@ -1,4 +1,5 @@
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { afterAll, type Judging, observe, observeAll } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
@@ -24,8 +25,7 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   const openConnections = numberIn(last, 'threads_connected');
   const data = {
     refused,
-    ...(maxConnections === undefined ? {} : { maxConnections }),
-    ...(openConnections === undefined ? {} : { openConnections }),
+    ...omitUndefined({ maxConnections, openConnections }),
   };
   if (refusal !== undefined) {
     const { message, setting = '' } = refusal.outcome;

@@ -1,4 +1,5 @@
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { isMuchLater, SLOW_MS } from '../../patterns/slowness.js';
@@ -98,8 +99,7 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     ms,
     statementMs,
     connectMs: newConnectionMs,
-    ...(lookUpMs === undefined ? {} : { lookUpMs }),
-    ...(otherMs === undefined ? {} : { otherMs }),
+    ...omitUndefined({ lookUpMs, otherMs }),
   };
   const others = Math.min(...[otherMs, redisMs(responses)].filter((one) => one !== undefined));
   if (lookUpMs === undefined || !isMuchLater(ms, others, { timesOthers: TIMES_OTHERS }) || lookUpMs < ms / 2) {

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Bearer } from '../../model/probe-request.js';
 import type { Refusal } from '../../model/refusal.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -49,6 +50,6 @@ export function* judgeUnknown(
   if (refusal === wanted) return pass(`${node} rejects ${who}`, evidence, { status, refusal });
   if (status === expected && refusal === undefined)
     return fail('garbage', `${node} returns ${status} to ${who}, with an unexpected body`, evidence, { status });
-  const data = { status, expected, ...(refusal === undefined ? {} : { refusal }) };
+  const data = { status, expected, ...omitUndefined({ refusal }) };
   return fail('unexpected-status', `${node} returns ${status} to ${who} instead of ${expected} ${wanted}`, evidence, data);
 }

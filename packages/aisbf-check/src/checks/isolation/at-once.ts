@@ -1,4 +1,5 @@
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, together } from '../core/judging.js';
 import { completionOf } from '../scenarios/chat-result.js';
@@ -16,7 +17,7 @@ export interface Completed extends Marked {
 function* complete(chat: Marked): Judging<readonly Completed[]> {
   const observation = yield* observe(chat.question);
   const { text, servedBy } = (yield* completionOf(chat.question)) ?? {};
-  return text === undefined ? [] : [{ ...chat, text, observation, ...(servedBy === undefined ? {} : { servedBy }) }];
+  return text === undefined ? [] : [{ ...chat, text, observation, ...omitUndefined({ servedBy }) }];
 }
 
 /** Sends these chats of each client at once, and gives those that completed. */

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { RedisRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -69,7 +70,7 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
     return fail('stray-keys', `keys have a prefix that is not in the cluster file: ${words}${said}`, evidence, {
       prefixes: Object.fromEntries(strays),
       isDefault: first !== undefined,
-      ...(first === undefined ? {} : { default: first }),
+      ...omitUndefined({ default: first }),
       ...sharers,
       ...(yield* strayReader(ctx, [...declared])),
     });

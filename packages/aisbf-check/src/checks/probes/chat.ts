@@ -3,6 +3,7 @@ import type { Identity, Route } from '../../cluster-file/cluster.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { oncePer } from '../../model/once.js';
 import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -94,7 +95,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   const target = options.way ?? ctx.contract.chatTarget(model, identity);
   if (target === undefined) return undefined;
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
-  const made = { to: options.promptOf ?? to, identity, model, ...(nth === undefined ? {} : { nth }) };
+  const made = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
   const prompt = options.prompt ?? reworded(promptFor(ctx, made), options);
   const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
   const parts = { to, bearer, method: 'POST' as const, path: target.path, body };
@@ -107,15 +108,15 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   const named = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
   return {
     kind: 'http',
-    key: requestKey({ ...parts, ...(nth === undefined ? {} : { nth }) }),
+    key: requestKey({ ...parts, ...omitUndefined({ nth }) }),
     effect: 'spends',
-    factors: { ...factorsOf(to, bearer), ...named, ...(options.providers === undefined ? {} : { candidates: options.providers }) },
+    factors: { ...factorsOf(to, bearer), ...named, ...omitUndefined({ candidates: options.providers }) },
     ...parts,
     chat: {
       kind: harmKind(model),
       providers: options.providers,
       ...(options.providers === undefined && options.sentinel !== undefined ? { sentinel: options.sentinel } : {}),
-      ...(lateAfterMs === undefined ? {} : { lateAfterMs }),
+      ...omitUndefined({ lateAfterMs }),
       ...(again === undefined ? {} : { again: { key: again.key, body: again.body } }),
       ...(stream ? { stream } : {}),
       ...(options.mayEndEarly ? { mayEndEarly: true } : {}),

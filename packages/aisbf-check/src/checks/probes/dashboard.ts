@@ -1,5 +1,6 @@
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
 import { destinationName, requestKey } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asNobody, factorsOf, toNode } from './http.js';
@@ -104,7 +105,7 @@ function doneThere(
   const all = { to: toNode(node), bearer: asNobody, ...parts, jar: jarOf(account, node) };
   return {
     kind: 'http',
-    key: requestKey({ ...all, ...(nth === undefined ? {} : { nth }) }),
+    key: requestKey({ ...all, ...omitUndefined({ nth }) }),
     effect: 'mutates',
     factors: { ...factorsOf(all.to, all.bearer), identity: account.id },
     ...all,

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { requestKey } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { oncePer } from '../../model/once.js';
 import type { Bearer, Destination, Factors, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
@@ -53,15 +54,14 @@ export function getRequest(ctx: CheckContext, options: GetOptions): HttpRequest 
 
 function makeGet({ to, bearer, path, nth, fresh, pauseMs }: GetOptions, marks: Pick<HttpRequest, 'health' | 'needsCache'>): HttpRequest {
   const parts = { to, bearer, method: 'GET' as const, path };
-  const extra = { ...(fresh === undefined ? {} : { fresh }), ...(nth === undefined ? {} : { nth }) };
+  const extra = { ...omitUndefined({ fresh, nth }) };
   return {
     kind: 'http',
     key: requestKey({ ...parts, ...extra }),
     effect: 'read',
     factors: factorsOf(to, bearer),
     ...parts,
-    ...(fresh === undefined ? {} : { fresh }),
-    ...(pauseMs === undefined ? {} : { pauseMs }),
+    ...omitUndefined({ fresh, pauseMs }),
     ...marks,
   };
 }
@@ -88,6 +88,6 @@ export function emptyChat(to: Destination, bearer: Bearer, path: string, own: Pi
 export function longResponse(to: Destination, bearer: Bearer, path: string, bytes: number, nth?: number): HttpRequest {
   const parts = { to, bearer, method: 'POST' as const, path, body: { padding: 'x'.repeat(bytes) } };
   const fresh = nth === undefined ? {} : { fresh: true };
-  const key = requestKey({ ...parts, ...fresh, ...(nth === undefined ? {} : { nth }) });
+  const key = requestKey({ ...parts, ...fresh, ...omitUndefined({ nth }) });
   return { kind: 'http', key, effect: 'read', factors: factorsOf(to, bearer), ...parts, ...fresh };
 }

@@ -1,5 +1,6 @@
 import type { Effect } from '../../model/effect.js';
 import { digest } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Factors, SqlRequest, SqlValue } from '../../model/probe-request.js';
 
 export interface SqlOptions {
@@ -35,7 +36,7 @@ export function sqlRequest({
     account,
     sql,
     params,
-    ...(fresh === undefined ? {} : { fresh }),
+    ...omitUndefined({ fresh }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { StoreWatch } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { lengthOf } from '../../patterns/moments.js';
 import type { CheckContext } from '../core/check.js';
@@ -35,7 +36,7 @@ export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealth
       // Replies that never came have the pattern of failures.
       ...(hasStopped(watch) ? {} : { delay: isSlow(watch, late) ? 'slow' : 'pauses' }),
       othersMs: compare(late, responses).othersMs,
-      ...(chatsMs === undefined ? {} : { chatsMs }),
+      ...omitUndefined({ chatsMs }),
     });
   }
   const others = late.length === 0 ? '' : `; ${late.length} came late, as others did or by chance`;

@@ -2,6 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import { areClosedInFront } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { validationErrorSchema } from '../../contracts/schemas.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
@@ -29,7 +30,7 @@ export function balancerChats(ctx: CheckContext): readonly HttpRequest[] {
   const path = ctx.contract.chatPath(caller.username);
   return balancerRoots(ctx).map(({ inTurn }, nth) => ({
     ...emptyChat({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `application-${nth}` }),
-    ...(inTurn === undefined ? {} : { inTurn }),
+    ...omitUndefined({ inTurn }),
   }));
 }
 

@@ -1,6 +1,7 @@
 import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import type { HttpResponse } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { ProbeCode, ProbeData, TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -81,11 +82,13 @@ function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse):
     meaning: meaning.code,
     status: http.status,
     ...(yield* servedData(ctx, http)),
-    ...(meaning.refusal === undefined ? {} : { refusal: meaning.refusal }),
-    ...(meaning.servedBy === undefined ? {} : { servedProvider: meaning.servedBy }),
-    ...(meaning.failedProviders === undefined ? {} : { failedProviders: meaning.failedProviders }),
-    ...(meaning.skippedProviders === undefined ? {} : { skippedProviders: meaning.skippedProviders }),
-    ...(meaning.lastError === undefined ? {} : { lastError: meaning.lastError }),
+    ...omitUndefined({
+      refusal: meaning.refusal,
+      servedProvider: meaning.servedBy,
+      failedProviders: meaning.failedProviders,
+      skippedProviders: meaning.skippedProviders,
+      lastError: meaning.lastError,
+    }),
   };
 }
 
@@ -183,5 +186,5 @@ export function* completionOf(request: HttpRequest): Judging<Completion | undefi
   if (response.kind === 'ended') return undefined;
   const { meaning } = response.value.reading;
   if (meaning.code !== 'completed') return undefined;
-  return { id: meaning.completionId, text: meaning.text, ...(meaning.servedBy === undefined ? {} : { servedBy: meaning.servedBy }) };
+  return { id: meaning.completionId, text: meaning.text, ...omitUndefined({ servedBy: meaning.servedBy }) };
 }

@@ -1,4 +1,5 @@
 import { type Exchange, exchangeOf } from '../../contracts/exchange.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -34,7 +35,7 @@ function* send(ctx: CheckContext, request: HttpRequest): Judging<RootRequest> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return { ...exchange, verdict: response.verdict };
   const verdict = resultOf(ctx, request, response.value);
-  return { ...exchange, ...(verdict === undefined ? {} : { verdict }) };
+  return { ...exchange, ...omitUndefined({ verdict }) };
 }
 
 export const sendRoots = (ctx: CheckContext, requests: readonly HttpRequest[]): Judging<readonly RootRequest[]> =>

@@ -2,6 +2,7 @@ import { omit, uniq } from 'es-toolkit';
 import type { Expectation, Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, Factors, HttpRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -97,8 +98,7 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
   const { provider, candidates } = factors;
   const data = {
     kind: kindOf(chat.model),
-    ...(provider === undefined ? {} : { provider }),
-    ...(candidates === undefined ? {} : { candidates }),
+    ...omitUndefined({ provider, candidates }),
     ...(yield* respondersOf(ctx, testCase, chat)),
   };
   const chosen = yield* attempt(send(ctx, testCase, subject));

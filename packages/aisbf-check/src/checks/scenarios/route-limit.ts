@@ -2,6 +2,7 @@ import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { exchangeOf } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Layer, TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
@@ -78,7 +79,7 @@ function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): 
     return { ...needMissing('a chat that comes out as expected', chat.reason, chat.evidence, { ...chat.data, chat: chat.code }), factors };
   const { observation, question: request } = sent;
   const again = yield* sentAgain(limit, sent, most);
-  const result = limit.judge({ observation, meaning, ...(again === undefined ? {} : { again }) }, most);
+  const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, most);
   const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
   return { ...result, evidence, data: { ...chat.data, ...result.data }, factors };
 }

@@ -1,5 +1,6 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { allowed, completingRoutes, identityOf } from '../core/nodes.js';
@@ -22,7 +23,7 @@ export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlR
     title: `usage rows of ${identity.id} for ${model.id}`,
     sql: COUNT,
     params: [{ tokenOf: identity.id }, model.id],
-    ...(nth === undefined ? {} : { nth }),
+    ...omitUndefined({ nth }),
     factors: { identity: identity.id },
   });
 

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { declaredWorkers, declaresSeveralWorkers } from '../core/choices.js';
@@ -34,7 +35,7 @@ function judgeSeveral(
 ): TestResult<SeparateProcessesKind> {
   const workers = declaredWorkers(ctx.cluster, node);
   const seen = `${processes} processes responded at the address of ${node}`;
-  const data = { processes, origins, ...(workers === undefined ? {} : { workers }) };
+  const data = { processes, origins, ...omitUndefined({ workers }) };
   if (leadsTo.length > 0)
     return fail('several-processes', `${seen}, and some look like those of ${leadsTo.join(', ')}`, evidence, { ...data, leadsTo });
   if (workers === undefined) return fail('several-processes', seen, evidence, data);

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
 import { attempt, type Judging } from '../core/judging.js';
@@ -40,7 +41,7 @@ export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult
       because: 'authentication-off',
       status,
     });
-  const data = { rung: 'mutates' as const, status, expected: 403, ...(refusal === undefined ? {} : { refusal }) };
+  const data = { rung: 'mutates' as const, status, expected: 403, ...omitUndefined({ refusal }) };
   if (status === 403) return fail('garbage', `${node} rejects it with an unexpected message`, evidence, data);
   return fail('unexpected-status', `${node} returns ${status} to a token of the database`, evidence, data);
 }

@@ -2,6 +2,7 @@ import { maxBy } from 'es-toolkit';
 import { streamDefects } from '../../contracts/event-stream.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -123,6 +124,6 @@ export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Re
   if (subject === undefined) return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
   const factors = yield* chatFactors(ctx, testCase, subject);
   const { provider, candidates } = factors;
-  const known = { ...(provider === undefined ? {} : { provider }), ...(candidates === undefined ? {} : { candidates }) };
+  const known = { ...omitUndefined({ provider, candidates }) };
   return { ...(yield* judgeChat(ctx, testCase, subject, known)), factors };
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../core/check.js';
@@ -82,8 +83,7 @@ export function* judgeTiming(
     firstMs,
     maxGapMs,
     spreadMs,
-    ...(elsewhereMs === undefined ? {} : { elsewhereMs }),
-    ...(servedNode === undefined ? {} : { servedNode }),
+    ...omitUndefined({ elsewhereMs, servedNode }),
   };
   if (again === undefined)
     return unknown('inconclusive', 'its pieces come at once, and too few streams from elsewhere completed to compare them with', evidence, {

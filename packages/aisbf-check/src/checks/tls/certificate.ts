@@ -1,4 +1,5 @@
 import type { Certificate, TlsResponse } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { fail, pass, unknown } from '../core/results.js';
 import type { CertificateDefect, TlsKind } from './kind.js';
@@ -96,6 +97,6 @@ export function judgeCertificate(
     protocol,
     minDays,
     also: defects.slice(1).map((defect) => defect.code),
-    ...(problem === undefined ? {} : { problem }),
+    ...omitUndefined({ problem }),
   });
 }

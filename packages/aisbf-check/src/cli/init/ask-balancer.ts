@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import type { Asking } from './asking.js';
 import { isSettled, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
@@ -66,9 +67,7 @@ export async function askForBalancer(asking: Asking, nodes: readonly NodeSight[]
   let initial = earlier?.entry?.url;
   for (;;) {
     const message = 'Address of the load balancer (empty for none)';
-    const url = (
-      await dialog.text({ message, example: 'https://ai.example', check, ...(initial === undefined ? {} : { initial }) })
-    ).replace(/\/+$/, '');
+    const url = (await dialog.text({ message, example: 'https://ai.example', check, ...omitUndefined({ initial }) })).replace(/\/+$/, '');
     if (url === '') return {};
     kept({ url });
     const sights = await dialog.during('Sending requests through the balancer', () =>

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Asking } from './asking.js';
 import { type WrittenNode, writtenNodes } from './node-words.js';
 import { count, nodeLine } from './says.js';
@@ -19,7 +20,7 @@ export async function askForNodes({ dialog, look, earlier }: Asking, kept: (writ
       message: 'Addresses of the nodes, not of the balancer (separated by spaces; NAME=URL to name one)',
       example: 'http://10.0.0.1:17765 http://10.0.0.2:17765',
       check: nodesProblem,
-      ...(initial === undefined ? {} : { initial }),
+      ...omitUndefined({ initial }),
     });
     const written = writtenNodes(text);
     kept(written);

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
 import { type Asking, askForVariable } from './asking.js';
 import { proposeRole } from './propose-role.js';
@@ -58,7 +59,7 @@ export async function askForUser(asking: Asking, answering: readonly NodeSight[]
     sight.problem === undefined ? 'good' : 'bad',
     sight.problem ?? `${username}: role ${role ?? 'not shown'}, own routes: ${sight.routes.join(', ') || 'none'}`,
   );
-  const whole = { ...answer, ...(role === undefined ? {} : { role }) };
+  const whole = { ...answer, ...omitUndefined({ role }) };
   kept(whole);
   return { answer: whole, sight };
 }

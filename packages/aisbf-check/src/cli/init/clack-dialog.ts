@@ -1,5 +1,6 @@
 import type { Writable } from 'node:stream';
 import { confirm, isCancel, log, multiselect, type Option, select, text } from '@clack/prompts';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { Cancelled, type Choice, type Dialog } from './dialog.js';
 
 /** So many lines of a long list are seen at once. */
@@ -10,7 +11,7 @@ function answered<T>(answer: T | symbol): T {
   return answer;
 }
 
-const optionOf = ({ value, label, hint }: Choice<string>): Option<string> => ({ value, label, ...(hint === undefined ? {} : { hint }) });
+const optionOf = ({ value, label, hint }: Choice<string>): Option<string> => ({ value, label, ...omitUndefined({ hint }) });
 
 /** The result of `work`, unless Ctrl-C comes first. */
 async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
@@ -41,14 +42,13 @@ export function clackDialog(output: Writable, signal: AbortSignal): Dialog {
         message,
         output,
         validate,
-        ...(initial === undefined ? {} : { initialValue: initial }),
-        ...(example === undefined ? {} : { placeholder: example }),
+        ...omitUndefined({ initialValue: initial, placeholder: example }),
       });
       return answered<string>(given ?? '').trim();
     },
     async choose({ message, options, initial }) {
       const shown = options.map(optionOf);
-      const given = await select<string>({ message, output, options: shown, ...(initial === undefined ? {} : { initialValue: initial }) });
+      const given = await select<string>({ message, output, options: shown, ...omitUndefined({ initialValue: initial }) });
       return asOne(options, answered<string>(given));
     },
     async pick({ message, options, initial }) {

@@ -1,5 +1,6 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 
 const said = z.looseObject({
@@ -34,16 +35,15 @@ export function earlierAnswers(text: string): InitAnswers | undefined {
     name,
     nodes: nodes.map(({ id, url }) => ({ id, url })),
     ...(entry === undefined ? {} : { entry: { url: entry.url } }),
-    ...(globalToken === undefined ? {} : { globalToken }),
+    ...omitUndefined({ globalToken }),
     ...(user?.username === undefined || userToken === undefined ? {} : { user: { username: user.username, token: userToken } }),
-    ...(mysql === undefined ? {} : { mysql }),
+    ...omitUndefined({ mysql }),
     ...(redis === undefined
       ? {}
       : {
           redis: {
             url: redis,
-            ...(cachePrefix === undefined ? {} : { cachePrefix }),
-            ...(responsePrefix === undefined ? {} : { responsePrefix }),
+            ...omitUndefined({ cachePrefix, responsePrefix }),
           },
         }),
     routes: [],

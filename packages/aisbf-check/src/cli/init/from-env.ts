@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { UsageError } from '../exit-codes.js';
 import { type InitAnswers, wordsIn } from './answers.js';
 import { nodesIn } from './node-words.js';
@@ -41,17 +42,16 @@ export function answersFromEnv(env: Readonly<Record<string, string | undefined>>
   return {
     name: saidBy('AISBF_CHECK_NAME') ?? 'aisbf',
     nodes,
-    ...(entry === undefined ? {} : { entry: { url: entry, ...(upstreamHeader === undefined ? {} : { upstreamHeader }) } }),
-    ...(globalToken === undefined ? {} : { globalToken }),
+    ...(entry === undefined ? {} : { entry: { url: entry, ...omitUndefined({ upstreamHeader }) } }),
+    ...omitUndefined({ globalToken }),
     ...(username === undefined || token === undefined ? {} : { user: { username, token } }),
-    ...(mysql === undefined ? {} : { mysql }),
+    ...omitUndefined({ mysql }),
     ...(redis === undefined
       ? {}
       : {
           redis: {
             url: redis,
-            ...(cachePrefix === undefined ? {} : { cachePrefix }),
-            ...(responsePrefix === undefined ? {} : { responsePrefix }),
+            ...omitUndefined({ cachePrefix, responsePrefix }),
           },
         }),
     routes: wordsIn(saidBy('AISBF_CHECK_ROUTES') ?? ''),

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { Look } from './look.js';
 import { type WrittenNode, writtenNodes } from './node-words.js';
@@ -75,7 +76,7 @@ function namedNodes(written: readonly WrittenNode[], upstream: UpstreamProposal 
   return proposeIds(written, called).map((id, index) => {
     const url = written[index]?.url ?? '';
     const value = upstreamValue({ id, url }, called.get(url));
-    return { id, url, ...(value === undefined ? {} : { upstream: value }) };
+    return { id, url, ...omitUndefined({ upstream: value }) };
   });
 }
 
@@ -110,7 +111,7 @@ async function listings(at: At, user: UserAnswer, url: string): Promise<UserSigh
   );
   if (sight.problem !== undefined) say('bad', `routes of ${user.username}: ${sight.problem}`);
   else say('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${sight.routes.join(', ') || 'none'}`);
-  return { routes: sight.routes, emptyRoutes: sight.emptyRoutes ?? [], ...(role === undefined ? {} : { role }) };
+  return { routes: sight.routes, emptyRoutes: sight.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
 async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly sight?: UserSight }> {
@@ -131,7 +132,7 @@ async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly si
   const accepting = sights.find(({ accepted }) => accepted);
   const sight = accepting === undefined ? undefined : await listings(at, given.user, accepting.url);
   if (sight === undefined) return { answer: given.user };
-  return { answer: { ...given.user, ...(sight.role === undefined ? {} : { role: sight.role }) }, sight };
+  return { answer: { ...given.user, ...omitUndefined({ role: sight.role }) }, sight };
 }
 
 async function redis({ given, look, say }: At): Promise<InitAnswers['redis']> {
@@ -204,11 +205,7 @@ export async function answersFromLook(given: Given, look: Look, say: Say): Promi
   return {
     name: given.name ?? 'aisbf',
     nodes: namedNodes(written, upstream),
-    ...(entry === undefined ? {} : { entry }),
-    ...(given.globalToken === undefined ? {} : { globalToken: given.globalToken }),
-    ...(one.answer === undefined ? {} : { user: one.answer }),
-    ...(given.mysql === undefined ? {} : { mysql: given.mysql }),
-    ...(cache === undefined ? {} : { redis: cache }),
+    ...omitUndefined({ entry, globalToken: given.globalToken, user: one.answer, mysql: given.mysql, redis: cache }),
     tls: look.tls,
     routes: routes(at, tokens, given.globalToken, one),
   };

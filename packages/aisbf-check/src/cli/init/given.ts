@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { UsageError } from '../exit-codes.js';
 import type { Io } from '../io.js';
 import { type UserAnswer, wordsIn } from './answers.js';
@@ -90,14 +91,9 @@ export function givenBy(options: FromOptions, from: readonly string[], env: Io['
   return {
     from,
     mayList: options.listUserRoutes === true,
-    ...(name === undefined ? {} : { name }),
+    ...omitUndefined({ name }),
     ...(entry === undefined ? {} : { entry: entry.replace(/\/+$/, '') }),
-    ...(globalToken === undefined ? {} : { globalToken }),
-    ...(user === undefined ? {} : { user }),
-    ...(mysql === undefined ? {} : { mysql }),
-    ...(redis === undefined ? {} : { redis }),
-    ...(cachePrefix === undefined ? {} : { cachePrefix }),
-    ...(responsePrefix === undefined ? {} : { responsePrefix }),
+    ...omitUndefined({ globalToken, user, mysql, redis, cachePrefix, responsePrefix }),
     ...(options.routes === undefined ? {} : { routes: wordsIn(options.routes) }),
   };
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import { wordsIn } from './answers.js';
 import { askForBalancer, type BalancerPart } from './ask-balancer.js';
@@ -20,7 +21,7 @@ function nodesNamed(ids: readonly string[], written: readonly WrittenNode[], cal
   return written.map(({ url }, index) => {
     const id = ids[index] ?? '';
     const value = upstreamValue({ id, url }, called.get(url));
-    return { id, url, ...(value === undefined ? {} : { upstream: value }) };
+    return { id, url, ...omitUndefined({ upstream: value }) };
   });
 }
 
@@ -82,7 +83,7 @@ async function askForRoutes(
   const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
     const partial = kind === 'own' || nodes === listing ? undefined : `only on ${nodes} of ${count(listing, 'node')}`;
     const hint = isEmpty ? 'has no members' : partial;
-    return { value: model, label: model, ...(hint === undefined ? {} : { hint }) };
+    return { value: model, label: model, ...omitUndefined({ hint }) };
   });
   return dialog.pick({ message: 'Routes that your apps call', options, initial: routesToWrite(sure) });
 }

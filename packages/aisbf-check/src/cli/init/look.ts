@@ -1,3 +1,4 @@
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { resolveName } from '../../probe/http/resolve.js';
 import type { Io } from '../io.js';
 import { isHttps, type TlsAnswer, type UserAnswer } from './answers.js';
@@ -47,7 +48,7 @@ type Draft = Parameters<typeof draftCluster>[0];
 /** Looks at a real cluster, with the values of variables that `env` has. */
 export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: LookOptions): Look {
   const tls: Record<string, TlsAnswer> = {};
-  const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...(proxy === undefined ? {} : { proxy }) }, env, file);
+  const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
   /** Finds the TLS settings for all later requests to an address. Returns why its certificate is not accepted, if it is not. */
   const establishTrust = async (url: string): Promise<string | undefined> => {
     if (!isHttps(url)) return undefined;

@@ -1,5 +1,6 @@
 import { modelName } from '../../checks/probes/chat.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Caller, Traffic, Usage } from './read-traffic.js';
 
 /** A route with real traffic. */
@@ -37,7 +38,7 @@ export function calledRoutes({ usage, callers }: Traffic, testUser: string | und
   const count = (model: ModelRef, caller: Caller | undefined, calls: number): void => {
     const owner = model.kind.startsWith('user-') ? caller?.username : undefined;
     const key = JSON.stringify([modelName(model), owner]);
-    const route = routes.get(key) ?? { model, ...(owner === undefined ? {} : { owner }), usernames: [], calls: 0 };
+    const route = routes.get(key) ?? { model, ...omitUndefined({ owner }), usernames: [], calls: 0 };
     route.calls += calls;
     if (caller !== undefined && !route.usernames.includes(caller.username)) route.usernames.push(caller.username);
     routes.set(key, route);

@@ -1,6 +1,7 @@
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Finding, Suspect } from '../../model/finding.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
@@ -80,7 +81,7 @@ export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now
     const [waiver] = waiversFor(finding, live);
     if (waiver === undefined) return finding;
     const { reason, link, expires } = waiver;
-    return { ...finding, waived: { reason, ...(link === undefined ? {} : { link }), expires, daysLeft: daysLeft(expires, now) } };
+    return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
   });
   const late = cluster.waivers
     .filter((waiver) => expired(waiver, now))

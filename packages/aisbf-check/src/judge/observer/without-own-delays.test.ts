@@ -125,7 +125,12 @@ test('of several lost responses one that half a second does not explain is enoug
   const observations = [11_000, 3_000, 3_000].map(
     (durationMs, nth): Observation => ({
       question: { kind: 'redis', key: `r${nth}`, effect: 'read', factors: {}, op: { name: 'time' } },
-      ...{ outcome, attempt: 1, round: 1, at: '', atMs: 20_000 * nth, durationMs },
+      outcome,
+      attempt: 1,
+      round: 1,
+      at: '',
+      atMs: 20_000 * nth,
+      durationMs,
     }),
   );
   const statusWith = (evidence: readonly string[]): string | undefined => {

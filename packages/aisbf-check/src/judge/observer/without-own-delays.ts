@@ -2,6 +2,7 @@ import type { Responses } from '../../checks/core/judging.js';
 import { SLOW_CONNECTION_MS } from '../../checks/database-state/speed.js';
 import type { Observation } from '../../model/observation.js';
 import type { ObserverHealth } from '../../model/observer-health.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { count } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
@@ -60,7 +61,7 @@ const tooBusy = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => 
     reason: `this machine was too busy for a reliable result: ${reason}`,
     evidence,
     data: { because: 'busy' },
-    ...(factors === undefined ? {} : { factors }),
+    ...omitUndefined({ factors }),
   };
   return { ...testCase, verdict };
 };

@@ -3,6 +3,7 @@ import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import { plainTimeouts } from '../../cluster-file/timeouts.js';
 import type { LimitResponse } from '../../contracts/client-limits.js';
 import type { Admission, SideProbe } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Tried } from '../http/http-probe.js';
 import { outcomeOfThrown } from '../safe-outcome.js';
@@ -43,7 +44,7 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
 function admissionOf(userAgent: string | undefined, limits: readonly LimitResponse[]): Admission | undefined {
   const [limit] = limits;
   if (limit === undefined) return userAgent === undefined ? undefined : { userAgent };
-  return { limited: { status: limit.status, by: limit.by, times: limits.length }, ...(userAgent === undefined ? {} : { userAgent }) };
+  return { limited: { status: limit.status, by: limit.by, times: limits.length }, ...omitUndefined({ userAgent }) };
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { LookupFunction } from 'node:net';
 import { type Dispatcher, Pool } from 'undici';
 import type { Limits } from '../../cluster-file/cluster.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { oncePer } from '../../model/once.js';
 import { connectorTo } from './connectors.js';
 import { sharedLookup } from './lookup.js';
@@ -56,7 +57,7 @@ export class Dispatchers {
     const origin = place.route?.kind === 'forward' ? place.route.proxy.url : place.url.origin;
     return new Pool(origin, {
       connections,
-      ...(localAddress === undefined ? {} : { localAddress }),
+      ...omitUndefined({ localAddress }),
       pipelining: 1,
       maxHeaderSize: MAX_HEADER_BYTES,
       // Each request has its own timer for the headers.

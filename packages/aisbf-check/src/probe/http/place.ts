@@ -1,4 +1,5 @@
 import type { Cluster, Tls } from '../../cluster-file/cluster.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination } from '../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
 import { type Route, routeTo } from './route.js';
@@ -24,9 +25,7 @@ function placeAt({ url, host, tls }: Declared, { proxy }: Cluster): HttpTarget {
   return {
     url: new URL(url),
     origin: new URL(url).origin,
-    ...(host === undefined ? {} : { host }),
-    ...(tls === undefined ? {} : { tls }),
-    ...(route === undefined ? {} : { route }),
+    ...omitUndefined({ host, tls, route }),
   };
 }
 

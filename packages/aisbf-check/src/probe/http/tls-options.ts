@@ -1,5 +1,6 @@
 import type { Tls } from '../../cluster-file/cluster.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 
 export interface TlsFiles {
   readonly ca?: string;
@@ -13,8 +14,6 @@ export async function tlsOptions({ ca, cert, key }: Tls): Promise<TlsFiles> {
     path === undefined ? undefined : readConfigurationText(path);
   const [caText, certText, keyText] = await Promise.all([read(ca), read(cert), read(key)]);
   return {
-    ...(caText === undefined ? {} : { ca: caText }),
-    ...(certText === undefined ? {} : { cert: certText }),
-    ...(keyText === undefined ? {} : { key: keyText }),
+    ...omitUndefined({ ca: caText, cert: certText, key: keyText }),
   };
 }

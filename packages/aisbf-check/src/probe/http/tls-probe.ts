@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls';
 import type { Cluster, ProxyServer } from '../../cluster-file/cluster.js';
 import type { Outcome, TlsResponse } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TlsRequest } from '../../model/probe-request.js';
 import { UNNAMED_CERTIFICATE_ERROR } from '../error-codes.js';
 import { certificatesOf } from './certificates.js';
@@ -44,7 +45,7 @@ export class TlsProbe {
       const sent = sentServerName(serverName);
       const socket = connect({
         ...(tunnel === undefined ? this.#address(place.url) : { socket: tunnel }),
-        ...(sent === undefined ? {} : { servername: sent }),
+        ...omitUndefined({ servername: sent }),
         ALPNProtocols: ['http/1.1'],
         // The name is checked by itself: a chain that is not trusted would hide it.
         rejectUnauthorized,

@@ -1,6 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import type { Tls } from '../../cluster-file/cluster.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { wordsOf } from '../error-codes.js';
 import { sentServerName } from '../http/server-name.js';
 import { type TlsFiles, tlsOptions } from '../http/tls-options.js';
@@ -32,7 +33,7 @@ export async function redisTls(tls: Tls, { host }: Address): Promise<ConnectionO
   const sent = sentServerName(name);
   return {
     ...(await filesOf(tls)),
-    ...(sent === undefined ? {} : { servername: sent }),
+    ...omitUndefined({ servername: sent }),
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
   };
 }

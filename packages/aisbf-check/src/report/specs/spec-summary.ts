@@ -1,5 +1,6 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ShortForm, Spec } from '../../model/spec.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
@@ -57,19 +58,16 @@ function testSummary(spec: Spec | ShortForm, testCase: JudgedCase, view: RunView
   const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
   return {
     id,
-    ...(node === undefined ? {} : { node }),
-    ...(entry === undefined ? {} : { entry }),
-    ...(identity === undefined ? {} : { identity }),
-    ...(vantage === undefined ? {} : { vantage }),
+    ...omitUndefined({ node, entry, identity, vantage }),
     status,
     latencyMs: status === 'not-evaluated' ? null : (latencyMs ?? null),
     reason,
     ...(flaky === true ? { flaky } : {}),
     ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),
-    ...(convergedAfterMs === undefined ? {} : { convergedAfterMs }),
+    ...omitUndefined({ convergedAfterMs }),
     ...(status === 'fail'
       ? {
-          failure: { file, line, column, ...(expected === undefined ? {} : { expected }), ...(received === undefined ? {} : { received }) },
+          failure: { file, line, column, ...omitUndefined({ expected, received }) },
         }
       : {}),
   };

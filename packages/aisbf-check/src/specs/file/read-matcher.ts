@@ -1,6 +1,7 @@
 import { compile } from '@jmespath-community/jmespath';
 import { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
@@ -77,8 +78,7 @@ export function readListMatcher(field: Field): Matcher {
     const { equals, ...others } = rest;
     const count = {
       ...(typeof equals === 'number' ? { equals } : {}),
-      ...(min === undefined ? {} : { min }),
-      ...(max === undefined ? {} : { max }),
+      ...omitUndefined({ min, max }),
     };
     return {
       ...(typeof equals === 'number' ? others : rest),

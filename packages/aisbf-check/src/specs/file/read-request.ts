@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/leaves.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpMethod, MultipartField, RequestAction, RequestBody } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { readReferencedFile } from './referenced-files.js';
@@ -101,6 +102,6 @@ export function readRequest(
     ...line,
     ...(Object.keys(headers).length === 0 ? {} : { headers }),
     ...(written.query === undefined ? {} : { query: asTexts(written.query) }),
-    ...(body === undefined ? {} : { body }),
+    ...omitUndefined({ body }),
   };
 }

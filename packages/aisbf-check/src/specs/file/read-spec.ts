@@ -1,4 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { NOBODY, type Spec, type SpecStep } from '../../model/spec.js';
 import { readIdentities, readSpecTargets, readStepTargets } from './cluster-names.js';
 import type { Field } from './field.js';
@@ -98,7 +99,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     }
     for (const capture of step.get('capture').keys) captured.add(capture);
     const [as] = stepIdentities ?? [];
-    return read === undefined ? [] : [{ ...read, ...(as === undefined ? {} : { as }), on: targets }];
+    return read === undefined ? [] : [{ ...read, ...omitUndefined({ as }), on: targets }];
   };
   const steps = stepFields.flatMap((step) => readListedStep(step, false));
   const cleanup = cleanupFields.flatMap((step) => readListedStep(step, true));
@@ -117,7 +118,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     tags: [...new Set([defaults.values.tags ?? [], written.tags ?? []].flat())],
     severity: options.severity ?? 'error',
     ...(skip ? { skip } : {}),
-    ...(passes === undefined ? {} : { passes }),
+    ...omitUndefined({ passes }),
     ...(options.mayFreezeConfig ? { mayFreezeConfig: true } : {}),
   };
 }

@@ -1,5 +1,6 @@
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/leaves.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Action, Capture, SpecStep } from '../../model/spec.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
@@ -132,8 +133,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
     effect,
     expect,
     captures,
-    ...(withinMs === undefined ? {} : { withinMs }),
-    ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    ...omitUndefined({ withinMs, timeoutMs }),
     at: step.get(action.kind).location,
   };
 }

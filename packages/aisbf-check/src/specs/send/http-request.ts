@@ -1,6 +1,7 @@
 import { mapValues } from 'es-toolkit';
 import { asIdentity, asNobody, factorsOf } from '../../checks/probes/http.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { type MultipartField, NOBODY, type RequestAction, type RequestBody } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
@@ -70,7 +71,7 @@ export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: S
     ...addressed,
     ...parts,
     step: options,
-    ...(pauseMs !== undefined && { pauseMs }),
+    ...omitUndefined({ pauseMs }),
     ...(pathWithoutQuery === endpoints.health.path && { health: true }),
   };
 }

@@ -6,6 +6,7 @@ import { groupOf } from '../../checks/scenarios/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
 import { meaningOf } from '../../checks/scenarios/ways.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
@@ -26,7 +27,7 @@ export function inferenceRequest(call: StepCall, parts: RequestParts, chat: Chat
   const request = httpRequest(call, parts);
   const factors = {
     ...request.factors,
-    ...(provider !== undefined && { provider }),
+    ...omitUndefined({ provider }),
     ...(chat.providers && { candidates: chat.providers }),
   };
   return { ...request, effect: 'spends', factors, chat };

@@ -1,5 +1,6 @@
 import { globLiteral, redisRequest } from '../../checks/probes/redis.js';
 import { sqlRequest } from '../../checks/probes/sql.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ReadRequest } from '../../model/probe-request.js';
 import type { Action } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
@@ -19,5 +20,5 @@ function readOf(action: StoreAction, { spec, variables, id }: StepCall): ReadReq
 /** Builds the probe of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
 export function storeRequest(action: StoreAction, call: StepCall): ReadRequest {
   const { options, pauseMs } = call;
-  return { ...readOf(action, call), step: options, ...(pauseMs !== undefined && { pauseMs }) };
+  return { ...readOf(action, call), step: options, ...omitUndefined({ pauseMs }) };
 }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { inShort } from '../../faults/observe/chat.js';
 import type { Lab } from '../../lab.js';
+import { omitUndefined } from '../../omit-undefined.js';
 import { type Reply, type Send, send } from '../../send.js';
 import { identityOf } from '../../spec/spec.js';
 
@@ -18,7 +19,7 @@ export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().en
 
 /** One request as an application's client library sends it. */
 export async function sendAsApplication({ url, host, tls }: Address, path: string, options: Send = {}): Promise<Reply> {
-  const headers = { 'user-agent': 'OpenAI/Python 1.51.0', ...(host === undefined ? {} : { host }), ...options.headers };
+  const headers = { 'user-agent': 'OpenAI/Python 1.51.0', ...omitUndefined({ host }), ...options.headers };
   return send(`${url}${path}`, { ...options, headers, ...(tls === undefined ? {} : { ca: await readFile(tls.ca, 'utf8') }) });
 }
 
