@@ -1,5 +1,5 @@
 import { configDefaults, defineConfig, type TestUserConfig } from 'vitest/config';
-import { SlowFirst } from './tests/slow-first.js';
+import { SlowFirst } from './tests/support/slow-first.js';
 
 // allure-vitest changes how tests are run (a runner and a set-up file of its own), so it is asked for.
 const allure: TestUserConfig =
@@ -18,14 +18,14 @@ const allure: TestUserConfig =
 const UNIT = ['packages/*/src/**/*.test.ts', 'tools/**/*.test.ts'];
 
 /** Folders of `tests` that need more than MariaDB and Redis; everything else is in `labs`. */
-const CONTAINERS = 'tests/docker/**/*.test.ts';
-const RELEASED = 'tests/real/**/*.test.ts';
-const RELEASED_CONTAINERS = 'tests/real-in-containers/**/*.test.ts';
-const PAIRS = 'tests/pairs/**/*.test.ts';
+const CONTAINERS = 'tests/lab/containers/**/*.test.ts';
+const RELEASED = 'tests/lab/released/**/*.test.ts';
+const RELEASED_CONTAINERS = 'tests/lab/released/in-containers.test.ts';
+const PAIRS = 'tests/diagnosis/pairs/**/*.test.ts';
 /** Helm, kubeconform and Prometheus: `npm run setup -- --deploy`. */
-const DEPLOY = 'tests/deploy/**/*.test.ts';
+const DEPLOY = 'tests/integrations/deploy/**/*.test.ts';
 /** Samples of what nightly runs take whole. */
-const BEDS = 'tests/fault-catalogue/**/*.test.ts';
+const BEDS = 'tests/diagnosis/faults/**/*.test.ts';
 
 /** `npm test` names the heavy files that it did not draw. */
 const NOT_DRAWN = process.env['AISBF_CHECK_NOT_DRAWN']?.split(',').filter(Boolean) ?? [];
@@ -91,7 +91,8 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'released',
-          include: [RELEASED, 'tests/contract/**/*.test.ts'],
+          include: [RELEASED, 'tests/contract/{contract,verify}.test.ts'],
+          exclude: [RELEASED_CONTAINERS],
           env: { AISBF_CHECK_REAL: '1', AISBF_CHECK_KIND: process.env['AISBF_CHECK_KIND'] ?? 'real' },
           maxWorkers: 1,
           sequence: { groupOrder: 2 },

@@ -44,7 +44,7 @@ const table = (heads, rows) => [heads, heads.map(() => '---'), ...rows].map((row
 const share = (part, all) => (all === 0 ? '-' : `${((100 * part) / all).toFixed(1)} %`);
 
 const { countPathsFound, demands, measureSpeed, onlyNoise, spreadRows, tallyOf, worldsOf } = await loadSource(
-  'tests/fault-catalogue/worlds/index.ts',
+  'tests/diagnosis/simulated/index.ts',
 );
 
 function rowOf(demand) {

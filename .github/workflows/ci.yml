@@ -40,7 +40,7 @@ jobs:
           node-version: 20
       - run: npm run setup
       - run: npm run test:coverage
-  # The action where it belongs: tests/github runs its shell steps, but not those of other actions.
+  # The action where it belongs: tests/integrations/github runs its shell steps, but not those of other actions.
   action:
     runs-on: ubuntu-latest
     timeout-minutes: 15

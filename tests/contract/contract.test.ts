@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe } from 'vitest';
 import type { NodeSetup, ProviderJson, RotationJson } from '../../packages/lab/src/files/node-files.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { REAL_TIMEOUT_MS } from '../real/released.js';
-import { oneAtATime } from '../real/turn.js';
+import { oneAtATime } from '../lab/released/machine-lock.js';
+import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { brokenKinds, type Kind, kindName, kinds } from './support/kinds.js';
 import { restingRotation, withSpares } from './support/spares.js';
 import { Subject } from './support/subject.js';

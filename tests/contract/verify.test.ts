@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { REAL_TIMEOUT_MS } from '../real/released.js';
-import { oneAtATime } from '../real/turn.js';
+import { oneAtATime } from '../lab/released/machine-lock.js';
+import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { AS_ALICE, verify } from './support/command.js';
 import { nodeKinds } from './support/kinds.js';
 

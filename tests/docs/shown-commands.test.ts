@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, test } from 'vitest';
-import { drawn, sampleText } from '../support/drawn.js';
+import { drawn, sampleText } from '../support/sample.js';
 import { scenarioSeed } from '../support/scenario-seed.js';
 import { runShown } from './support/run-shown.js';
 import { missingLines, type ShownCommand, shownCommands, withOutputs } from './support/shown-commands.js';

@@ -9,9 +9,9 @@ import { send } from '../../packages/lab/src/send.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { writeLabClusterFile } from '../../packages/lab/src/user-files/lab-cluster-file.js';
 import { planLabFor } from '../../packages/lab/src/user-files/user-lab.js';
-import { realSent } from '../real/released.js';
-import { runUntilNotBusy } from '../scenarios/diagnose-lab.js';
+import { runUntilNotBusy } from '../diagnosis/clusters/diagnose-lab.js';
 import { withFault } from '../support/with-fault.js';
+import { realSent } from './released/released.js';
 
 const path = join(import.meta.dirname, '../../fixtures/spec-kinds/aisbf-check.yaml');
 const userFile = { ...(await loadClusterWithoutSecrets(path)), path };

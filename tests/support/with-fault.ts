@@ -3,7 +3,7 @@ import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
 import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/lab.js';
 import { judgeFault } from '../../packages/lab/src/score/judge-fault.js';
-import { diagnoseLab } from '../scenarios/diagnose-lab.js';
+import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 
 /** Does the work while the fault `ID[:TARGET]` is in force. */
 export function withFault<T>(lab: Lab, name: string, work: () => Promise<T>): Promise<T> {

@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, it } from 'vitest';
 import { readScenario, ScenarioRunner } from '../../packages/lab/src/scenarios/index.js';
-import { runUntilNotBusy, scenarioSeed } from '../scenarios/diagnose-lab.js';
-import { drawn } from '../support/drawn.js';
+import { runUntilNotBusy, scenarioSeed } from '../diagnosis/clusters/diagnose-lab.js';
+import { drawn } from '../support/sample.js';
 import { SEEN_BY_CLIENT } from './support/seen-by-client.js';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/scenarios');

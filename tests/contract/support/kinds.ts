@@ -1,7 +1,7 @@
 import { type AisbfRelease, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
 import type { LabOptions, NodeKindName } from '../../../packages/lab/src/lab-options.js';
-import { realSent } from '../../real/released.js';
-import { drawn } from '../../support/drawn.js';
+import { realSent } from '../../lab/released/released.js';
+import { drawn } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
 /** A kind of node of one release. */
@@ -59,7 +59,7 @@ function named(name: string): readonly Kind[] {
 export const nodeKinds: readonly NodeKindName[] =
   only === undefined ? (realSent ? ['fake', 'real'] : ['fake']) : only.startsWith('real') ? ['real'] : ['fake'];
 
-/** Fakes of each release in turn: recordings of every release are compared in every run (tests/contract-fake/recordings.test.ts). */
+/** Fakes of each release in turn: recordings of every release are compared in every run (tests/contract/fake-node/recordings.test.ts). */
 const FAKES = 2;
 const isBroken = (one: Kind): boolean => broken.some((other) => kindName(other) === kindName(one));
 /** One released kind in an ordinary run: each takes minutes. */

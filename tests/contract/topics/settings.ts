@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cacheKey } from '../../../packages/aisbf-check/src/contracts/cache-key.js';
 import type { NodeSetup } from '../../../packages/lab/src/files/node-files.js';
-import { REAL_TIMEOUT_MS } from '../../real/released.js';
+import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import type { Subject } from '../support/subject.js';
 
 /** What a node's own aisbf.json decides, and another node's does not (docs/internals/aisbf 2, 5, 12.D). Restarts the second node. */

@@ -103,7 +103,7 @@ it('a node whose name leads to no address is looked up, not asked', () => {
 
 describe('the scenarios', () => {
   it('show every finding of the catalogue but those that no rule makes', () => {
-    // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/specs-runner,
+    // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
     // and those of `gate --against` in changes/against.
     const general =
       /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|configuration-differs|environments-share-store|comparison-incomplete)$/;

@@ -1,0 +1,27 @@
+import type { FakeAisbf } from '../../../../packages/fake-aisbf/src/index.js';
+
+export interface Chat {
+  readonly content?: string;
+  readonly stream?: boolean;
+  /** Default: the global one. */
+  readonly token?: string;
+  readonly path?: string;
+}
+
+/** Sends a completion as any client does. */
+export function chat(node: FakeAisbf, model: string, { content = 'Hello', stream = false, token, path = '/api/v1' }: Chat = {}) {
+  return fetch(`${node.url}${path}/chat/completions`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token ?? node.globalToken}`, 'content-type': 'application/json' },
+    body: JSON.stringify({ model, stream, messages: [{ role: 'user', content }] }),
+  });
+}
+
+/** Status and body of a response. */
+export async function read(response: Promise<Response>): Promise<{ readonly status: number; readonly json: unknown }> {
+  const { status, ...rest } = await response.then(async (got) => ({ status: got.status, json: await got.json() }));
+  return { status, ...rest };
+}
+
+/** The part of a completion that holds its text. */
+export const saying = (content: unknown) => ({ status: 200, json: { choices: [{ message: { role: 'assistant', content } }] } });

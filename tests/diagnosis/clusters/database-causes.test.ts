@@ -1,0 +1,54 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { parseCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { runAndReplay } from '../../support/live-and-replay.js';
+
+/** Causes in the database that look like failures of users, providers or nodes, on a real server. */
+
+let lab: Lab;
+beforeAll(async () => {
+  lab = await startLab({ nodes: 2, engine: 'native' });
+});
+afterAll(() => lab?.stop());
+
+const CHECKS = ['database-state', 'shared-database', 'same-user-config', 'identities', 'route-matrix'];
+
+async function findingsWith(inject: string, revert: string) {
+  const use = `USE ${lab.spec.environments.production.schema};`;
+  await lab.mysql.script(`${use} ${inject}`);
+  try {
+    const cluster = parseCluster(lab.clusterFile, { file: 'lab.yaml', env: lab.env, readFile: () => '' });
+    const { document } = await runAndReplay({ cluster, checks: allChecks.filter(({ id }) => CHECKS.includes(id)) });
+    return document.findings.map(({ title, culprits }) => [title, ...culprits.map(({ level }) => level)]);
+  } finally {
+    await lab.mysql.script(`${use} ${revert}`);
+  }
+}
+
+it("a table that the nodes' account may not read is named, and no provider", async () => {
+  const { schema, account } = lab.spec.environments.production;
+  const tables = (await lab.mysql.root(`SHOW TABLES FROM ${schema}`)).flatMap(Object.values).filter((table) => table !== 'user_providers');
+  const grants = tables.map((table) => `GRANT ALL ON ${table} TO '${account}'@'%';`).join(' ');
+  expect(
+    await findingsWith(`REVOKE ALL ON ${schema}.* FROM '${account}'@'%'; ${grants}`, `GRANT ALL ON ${schema}.* TO '${account}'@'%'`),
+  ).toEqual([["The nodes' MySQL account may not read user_providers", 'mysql']]);
+});
+
+it("one user's malformed configuration is named, and neither the user nor a provider", async () => {
+  const set = (value: string) => `UPDATE user_providers SET config = ${value} WHERE provider_id = 'bob-home'`;
+  expect(await findingsWith(set("CONCAT('x', config)"), set('SUBSTRING(config, 2)'))).toEqual([
+    ['A row of user_providers holds malformed JSON', 'mysql'],
+  ]);
+});
+
+it('the tokens of all users changed at once are one finding', async () => {
+  const reverse = 'UPDATE user_api_tokens SET token = REVERSE(token)';
+  expect(await findingsWith(reverse, reverse)).toEqual([['No node knows the token of any user', 'mysql']]);
+});
+
+it('a usage table that accepts no rows is named, although every chat completes', async () => {
+  const trigger = "CREATE TRIGGER no_rows BEFORE INSERT ON user_token_usage FOR EACH ROW SIGNAL SQLSTATE '45000'";
+  expect(await findingsWith(trigger, 'DROP TRIGGER no_rows')).toEqual([['Completed chats leave no usage rows in MySQL', 'mysql']]);
+});

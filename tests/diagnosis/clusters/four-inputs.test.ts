@@ -1,0 +1,109 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { runAndReplay } from '../../support/live-and-replay.js';
+import { observedBriefly } from '../../support/observed-briefly.js';
+import { withFault } from '../../support/with-fault.js';
+
+/** The playbook's own four inputs, and nothing more: addresses, one user, that user's token, three routes. */
+const clusterFile = (lab: Lab, user: string, more = ''): string => `
+nodes:
+${lab.nodes.map(({ spec, url }) => `  - { id: ${spec.id}, url: ${url} }`).join('\n')}
+identities: [{ username: ${user}, token: "\${AISBF_TOKEN_${user.toUpperCase()}}" }]
+routes: ["autoselect:chat-default", "rotation:support-private-rotation", "autoselect:coding-default"]
+${more}
+`;
+
+const ROUTES = ['chat-default', 'support-private-rotation', 'coding-default'];
+
+describe('a cluster file of nodes, one user and three routes', () => {
+  let lab: Lab;
+  let folder: string;
+  beforeAll(async () => {
+    lab = await startLab({ nodes: 3, engine: 'native' });
+    folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
+  });
+  afterAll(async () => {
+    await lab.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  async function diagnose(user = 'admin', more = '') {
+    const file = join(folder, 'cluster.yaml');
+    await writeFile(file, observedBriefly(clusterFile(lab, user, more)));
+    const { document, view } = await runAndReplay({ cluster: file, env: lab.env, allow: ['spends'] });
+    const matrix = view.cells.filter(({ cell }) => cell.check === 'route-matrix');
+    return {
+      document,
+      matrix,
+      report: renderTerminal(view, document, { color: false }),
+      requests: view.record.observations.filter(({ question: request }) => request.kind === 'http' && request.chat),
+    };
+  }
+
+  it("runs the route matrix on every node, below the user's own path", async () => {
+    const { document, matrix, requests, report } = await diagnose();
+    expect(matrix.map(({ cell, verdict }) => `${cell.node} ${cell.route} ${verdict.status}`).toSorted()).toEqual(
+      lab.nodes.flatMap(({ spec }) => ROUTES.map((route) => `${spec.id} ${route} pass`)).toSorted(),
+    );
+    const paths = requests.map(({ question: request }) => (request.kind === 'http' ? request.path : ''));
+    expect(new Set(paths)).toEqual(new Set(['/api/u/admin/chat/completions']));
+    // One request for each route on each node is all it takes.
+    expect(paths).toHaveLength(9);
+    expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
+    expect(report).toMatch(/^ {2}mysql: +adds \d checks: .*\n[\s\S]*^next {2}add to the cluster file: mysql: /m);
+    expect(document.findings).toEqual([]);
+  });
+
+  it.each(['node-down:aisbf-1', 'node-errors:aisbf-1'])('%s: names that node, and nobody else', async (name) => {
+    await withFault(lab, name, async () => {
+      const { document } = await diagnose();
+      expect(document.findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-1' }]]);
+      expect(document.findings[0]?.symptom).toBe('every-other-request-fails');
+      expect(document.exitCode).toBe(1);
+    });
+  });
+
+  it('a provider that fails stops its route everywhere: nobody is asked again, and no node is named', async () => {
+    await withFault(lab, 'provider-down', async () => {
+      const { document, matrix, requests } = await diagnose();
+      const failed = matrix.filter(({ verdict }) => verdict.status === 'fail');
+      expect(failed.length).toBeGreaterThan(0);
+      for (const { cell } of failed) {
+        const others = matrix.filter((one) => one.cell.route === cell.route && one.cell.node !== cell.node);
+        expect(others.map(({ verdict }) => [verdict.status, verdict.data['because']])).toEqual([
+          ['not-evaluated', 'would-trip-cooldown'],
+          ['not-evaluated', 'would-trip-cooldown'],
+        ]);
+        const sent = requests.filter(
+          ({ question: request, outcome }) =>
+            request.kind === 'http' && request.chat?.sentinel?.endsWith(cell.route ?? '') && outcome.kind !== 'withheld',
+        );
+        expect(sent).toHaveLength(1);
+      }
+      // Nothing of the file names a provider: the node's own response does.
+      expect(document.findings.map(({ id, culprits }) => [id, culprits])).toEqual([
+        ['provider-down', [{ factor: 'provider', level: 'alpha' }]],
+      ]);
+    });
+  });
+
+  it('says that a plain user lacks the role admin, and calls no route missing', async () => {
+    const { document, matrix } = await diagnose('alice');
+    expect(new Set(matrix.map(({ verdict }) => `${verdict.status} ${verdict.code}`))).toEqual(new Set(['fail role-missing']));
+    expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'route-needs-admin' }] });
+  });
+
+  it('calls no route missing through the balancer either, where a plain user may not use it', async () => {
+    const { document, matrix } = await diagnose('alice', `entry: { url: "${lab.balancer.url}" }`);
+    const through = matrix.filter(({ cell }) => cell.node === undefined);
+    expect(through.map(({ verdict }) => `${verdict.status} ${verdict.code}`)).toEqual(ROUTES.map(() => 'fail role-missing'));
+    expect(document.findings).toMatchObject([{ id: 'route-needs-admin' }]);
+  });
+});

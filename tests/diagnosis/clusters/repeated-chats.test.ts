@@ -1,0 +1,39 @@
+import { pipeline } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { type Hop, wholeOf } from '../../../packages/lab/src/net/hop.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { diagnoseBriefly } from './diagnose-lab.js';
+
+const HELD_BACK_MS = 900;
+
+/** Repeats the chats of users' own providers as soon as the response is in the response cache, and only then responds. */
+const repeatsCached: Hop = (request, response, sendOn) => {
+  // These alone: a stream that is held back is a fault of its own.
+  if (request.method !== 'POST' || request.url?.startsWith('/api/u/') !== true) return false;
+  const respond = async (): Promise<void> => {
+    const whole = await wholeOf(request);
+    const first = await sendOn(whole);
+    (await sendOn(whole)).resume();
+    await sleep(HELD_BACK_MS);
+    response.writeHead(first.statusCode ?? 502, first.headers);
+    pipeline(first, response, () => undefined);
+  };
+  respond().catch((error: unknown) => response.destroy(error instanceof Error ? error : undefined));
+  return true;
+};
+
+it('repeated chats that the response cache responds to are named as not covered', async () => {
+  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  lab.balancer.interpose(repeatsCached);
+  const { findings, coverage, exitCode } = await diagnoseBriefly(lab);
+  expect(findings).toEqual([]);
+  expect(coverage.notCovered.map(({ area }) => area)).toEqual(['chat contents', 'repeated chats']);
+  expect(exitCode).toBe(0);
+});
+
+it('a healthy cluster covers repeated chats', async () => {
+  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  const { coverage } = await diagnoseBriefly(lab);
+  expect(coverage.notCovered.map(({ area }) => area)).toEqual(['chat contents']);
+});

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { observedBriefly } from '../../support/observed-briefly.js';
+import { diagnoseBriefly, runOnLab } from './diagnose-lab.js';
+
+/** From now on no global provider of the lab repeats a word. */
+async function silence(lab: Lab): Promise<void> {
+  for (const { id } of lab.spec.providers) await lab.upstreams.behave(id, { kind: 'same-text' });
+}
+
+it('a healthy cluster whose models repeat no word ends with 0, and each model was tried once on each node', async () => {
+  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  await silence(lab);
+  const { document: silent, view } = await runOnLab({ clusterFile: observedBriefly(lab.clusterFile), env: lab.env });
+  expect(silent.findings).toEqual([]);
+  expect(silent.exitCode).toBe(0);
+  expect(silent.checks.find(({ id }) => id === 'isolation')?.cells).toMatchObject({ fail: 0, unknown: 0, notEvaluated: 0 });
+  const tries = view.record.observations.flatMap(({ question }) =>
+    question.kind === 'http' && question.chat?.atOnce && question.to.kind === 'node'
+      ? [`${question.to.id} ${question.chat.providers}`]
+      : [],
+  );
+  const timesOf = (provider: string) => view.ctx.cluster.nodes.map(({ id }) => tries.filter((one) => one === `${id} ${provider}`).length);
+  for (const provider of ['alpha', 'beta']) expect(timesOf(provider)).toEqual([1, 1, 1]);
+  // The control: a user's own provider still repeats words.
+  expect(timesOf('user/alice/alice-home')).toEqual([3, 3, 3]);
+});
+
+it('responses that go to the wrong client are found there by the provider that they name', async () => {
+  await using lab = await startLab({ nodes: 3, engine: 'native', faults: ['node-mixes-answers:aisbf-2'] });
+  await silence(lab);
+  const { findings } = await diagnoseBriefly(lab);
+  expect(findings.map(({ id, culprits }) => [id, culprits.map(({ level }) => level)])).toEqual([
+    ['node-misdelivers-responses', ['aisbf-2']],
+  ]);
+});

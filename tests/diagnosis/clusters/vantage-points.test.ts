@@ -1,0 +1,71 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { mergeRecords } from '../../../packages/aisbf-check/src/record/merge-records.js';
+import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
+import type { Document } from '../../../packages/aisbf-check/src/report/document.js';
+import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { type StartedWire, startWire } from '../../../packages/lab/src/net/wire.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { runAndReplay } from '../../support/live-and-replay.js';
+import { observedBriefly } from '../../support/observed-briefly.js';
+
+let lab: Lab;
+/** How the second vantage point reaches aisbf-2. */
+let link: StartedWire;
+let folder: string;
+beforeAll(async () => {
+  lab = await startLab({ nodes: 3, engine: 'native' });
+  link = await startWire({ name: 'office to aisbf-2', to: { host: '127.0.0.1', port: Number(new URL(lab.node('aisbf-2').url).port) } });
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
+});
+afterAll(async () => {
+  await link.close();
+  await lab.stop();
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** The same run from both places, merged. */
+async function seenFromBoth(): Promise<Document> {
+  const records = [];
+  for (const [vantage, text] of [
+    ['home', lab.clusterFile],
+    ['office', lab.clusterFile.replaceAll(lab.node('aisbf-2').url, `http://127.0.0.1:${link.port}`)],
+  ] as const) {
+    const [cluster, record] = [join(folder, `${vantage}.yaml`), join(folder, `${vantage}.ndjson`)];
+    await writeFile(cluster, observedBriefly(text));
+    // One seed for both: neither may meet the prompts or rows of the other.
+    await runAndReplay({ cluster, env: lab.env, vantage, seed: 'same', record });
+    records.push(await readRecord(record));
+  }
+  return assess(mergeRecords(records), allChecks, { now: new Date() }).document;
+}
+
+const namesIn = ({ findings }: Document): readonly unknown[] =>
+  findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]);
+
+it('nothing is found in a healthy cluster', async () => {
+  expect(await seenFromBoth()).toMatchObject({ findings: [], exitCode: 0 });
+});
+
+it('a node that only one vantage point cannot reach: the link is named', async () => {
+  await link.refuse();
+  const document = await seenFromBoth();
+  await link.revert();
+  expect(namesIn(document)).toEqual([['vantage-cannot-reach', 'aisbf-2', 'office']]);
+  expect(document).toMatchObject({
+    exitCode: 1,
+    findings: [{ title: 'office cannot reach aisbf-2, which responds elsewhere', layer: 'network', attribution: 'attributed' }],
+  });
+});
+
+it('a node that is down for both: the node is named', async () => {
+  const node = lab.node('aisbf-2');
+  await node.kill();
+  // Nobody listens: the wires must not accept on behalf of a node that is not there.
+  await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
+  expect(namesIn(await seenFromBoth())).toEqual([['node-unreachable', 'aisbf-2']]);
+});

@@ -1,0 +1,73 @@
+import { join } from 'node:path';
+import { partition } from 'es-toolkit';
+import { describe, expect, test } from 'vitest';
+import { chooseRecords } from '../../../tools/corpus/choose.js';
+import { readPacks } from '../../../tools/corpus/store.js';
+import { firstWordOf } from '../../../tools/first-word/first-word.js';
+import { drawn, isWhole } from '../../support/sample.js';
+
+const packs = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'));
+const all = chooseRecords(packs, { patterns: [], fifth: false });
+const named = (name: string) => firstWordOf(all.find((one) => one.name === name) ?? expect.fail(`the corpus has no ${name}`));
+
+test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only'])('%s is said in the first fifth of its run', (name) => {
+  const { firstMs, endMs, takenBack } = named(name);
+  expect(firstMs).toBeLessThan(endMs / 5);
+  expect(takenBack).toEqual([]);
+});
+
+test.each([
+  'redis-evicts',
+  'redis-emptied@released',
+  'tokens-hashed@field',
+  'table-grant-missing@field',
+  'default-response-prefix',
+  'node-cut-from-mysql@aisbf-3',
+  'balancer-gives-up-early@containers',
+  'q12-redis-slots-unowned',
+  'node-of-staging@aisbf-2',
+  'all-nodes-fell-back@released',
+  'provider-fails-every-sixth',
+  'q36-rolling-update',
+  'q16-provider-cold-start',
+  'q10-redis-maxclients',
+  's21-node-freezes-at-first-look-up',
+  'redis-read-only',
+  's16-firewall-refuses-declared-prompt',
+])('%s looks like another cause at first, which is not said', (name) => expect(named(name).takenBack).toEqual([]));
+
+test.each(['redis-hangs', 'node-hangs@aisbf-2'])('%s is said early: it responded to nothing', (name) => {
+  expect(named(name)).toMatchObject({ early: [expect.stringContaining('unreachable')], takenBack: [] });
+});
+
+test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is said in the first half of its run: it lasts', (name) => {
+  const { firstMs, endMs, takenBack } = named(name);
+  expect(firstMs).toBeLessThan(endMs / 2);
+  expect(takenBack).toEqual([]);
+});
+
+test.each(['node-responds-late@aisbf-3', 'node-slow@aisbf-1', 'node-slow-to-connect@aisbf-1', 'balancer-slow', 'mysql-slow'])(
+  '%s is said in the first third of its run: every read is slow',
+  (name) => {
+    const { firstMs, endMs, early, takenBack } = named(name);
+    expect(firstMs).toBeLessThan(endMs / 3);
+    expect({ early, takenBack }).toEqual({ early: [expect.stringContaining('-slow')], takenBack: [] });
+  },
+);
+
+test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])('%s is said before the observation ends', (name) => {
+  const { firstMs, endMs, takenBack } = named(name);
+  expect(firstMs).toBeLessThan(endMs - 5000);
+  expect(takenBack).toEqual([]);
+});
+
+const SEED = 35;
+/** A known defect: the run takes back an early finding of these lookalikes. Remove a name when that is corrected. */
+const KNOWN_TAKEN_BACK = ['balancer-queue-is-full', 'node-prints-debug-page', 'sidecars-replace-user-tokens'];
+const isLookalike = (name: string): boolean => packs.some((pack) => pack.name === 'lookalikes' && pack.records.has(name));
+const [lookalikes, others] = partition(all, ({ name }) => isLookalike(name));
+const sample = [...drawn(others, 12, SEED), ...(isWhole() ? lookalikes.filter(({ name }) => !KNOWN_TAKEN_BACK.includes(name)) : [])];
+
+describe(`every early finding is a final one (${sample.length} of ${all.length} records)`, () => {
+  test.each(sample)('$name', (record) => expect(firstWordOf(record).takenBack).toEqual([]));
+});

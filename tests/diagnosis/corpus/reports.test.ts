@@ -1,0 +1,30 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
+import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
+import { assessOnItsDay } from '../../../packages/aisbf-check/src/run/assess.js';
+import { readPacks } from '../../../tools/corpus/store.js';
+
+const records = new Map(
+  readPacks(fileURLToPath(new URL('../../../fixtures/corpus', import.meta.url))).flatMap((pack) => [...pack.records]),
+);
+
+function stored(name: string) {
+  const lines = (records.get(name) ?? '').split('\n').filter((line) => line.startsWith('{'));
+  return recordOf(lines.map((line): unknown => JSON.parse(line)));
+}
+
+test.each([
+  ['node-on-sqlite@aisbf-2', /^curl .*\/api\/u\/\S+; # 403 here, 200 on \w+$/],
+  // Every token of the file works on a copy: the name of the server shows it.
+  ['node-on-other-database-server@aisbf-3', /^mysql -e "SELECT @@hostname, /],
+  ['balancer-drops-authorization', /^curl .*Authorization.*; # 401 here, 200 on \w+$/],
+  ['node-auth-off@aisbf-3', /^curl (?!.*Authorization).*; # 200 here, 401 on \w+$/],
+  ['balancer-limits-request-size', /^printf '%-\d+s' .* \| curl .*; # 413 here/],
+  ['balancer-keeps-dead-node', /^for i in .*; # 502 here in \d+ of \d+, 200 on \w+$/],
+])('the report of %s fits on a screen, and its next command shows the failure', (name, next) => {
+  const { view, document } = assessOnItsDay(stored(name), allChecks);
+  expect(document.findings[0]?.next).toMatch(next);
+  expect(renderTerminal(view, document, { color: false, width: 80 }).split('\n').length).toBeLessThanOrEqual(40);
+});

@@ -1,0 +1,34 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { drawn, sampleText } from '../../support/sample.js';
+import { scenarioSeed } from '../../support/scenario-seed.js';
+import { diagnoseLab } from '../clusters/diagnose-lab.js';
+import { allCases, isWaitedFor } from './fault-cases.js';
+
+const tool = new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url).pathname;
+const seed = scenarioSeed();
+const candidates = allCases.filter((one) => !isWaitedFor(one));
+const cases = drawn(candidates, 1, seed);
+
+describe(`a record is enough to reproduce a fault (${sampleText(cases.length, candidates.length, seed)})`, () => {
+  it.each(cases)('$name', async ({ name }) => {
+    const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
+    try {
+      const record = join(folder, 'run.ndjson');
+      {
+        await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed } });
+        await diagnoseLab(lab, record);
+      }
+      // A process that knows the record and nothing else.
+      const words = ['reproduce', record, '--json', '--out', join(folder, 'repro')];
+      const { stdout, stderr } = await execa(process.execPath, [tool, ...words], { cwd: folder, reject: false });
+      expect(JSON.parse(stdout), stderr).toMatchObject({ best: { findsTheSame: true } });
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  });
+});

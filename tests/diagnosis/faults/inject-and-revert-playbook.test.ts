@@ -1,0 +1,3 @@
+import { eachComesAndGoes } from './inject-and-revert.js';
+
+eachComesAndGoes('playbook');

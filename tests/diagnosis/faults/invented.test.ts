@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { StandingLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { drawFailures } from '../../../tools/invent/draw.js';
+import { expectationOf } from '../../../tools/invent/expectation.js';
+import { judge } from '../../../tools/invent/judge.js';
+import { SMALL_LAB } from '../../../tools/invent/small-lab.js';
+import { tryFailure } from '../../../tools/invent/try-failure.js';
+import { scenarioSeed } from '../../support/scenario-seed.js';
+
+const seed = scenarioSeed();
+const labs = new StandingLab(SMALL_LAB);
+afterAll(() => labs.drop());
+
+/** Of those in which neither chance nor the speed of this machine has a part: one over HTTP, one at a store. */
+const sample = [/_(node|balancer)_(always|by-kind)_(all|writes)_error/, /mysql_always_all_error/].flatMap(
+  (kind) => drawFailures(seed, 2000).find(({ name }) => kind.test(name)) ?? [],
+);
+
+it.each(sample)(`$name is in force, and found with its pattern (AISBF_CHECK_SEED=${seed})`, async (failure) => {
+  const { struck, document } = await tryFailure(labs, failure, join((await labs.get()).warden.dir, 'run.ndjson'));
+  expect(struck).toBeGreaterThan(0);
+  expect(judge(document.findings, document.exitCode, expectationOf(failure))).toMatchObject({ isPatternRight: true, innocent: [] });
+});

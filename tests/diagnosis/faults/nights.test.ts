@@ -1,0 +1,138 @@
+import { copyFile, cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { history } from '../../../packages/nightly/src/commands/history-run.js';
+import { nightly } from '../../../packages/nightly/src/commands/nightly-run.js';
+import { type Receivers, startReceivers } from '../../integrations/nightly/receivers.js';
+import { isWhole } from '../../support/sample.js';
+
+/** Fourteen nights at three in the morning: which faults stand in each. */
+const ALL_NIGHTS: readonly (readonly string[])[] = [
+  ['node-other-version:aisbf-1'],
+  ['node-other-version:aisbf-1'],
+  ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
+  ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
+  ['node-other-version:aisbf-1', 'node-lacks-rotation:aisbf-2'],
+  ['node-other-version:aisbf-1'],
+  ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
+  ['node-other-version:aisbf-1'],
+  ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
+  ['node-other-version:aisbf-1'],
+  ['node-other-version:aisbf-1', 'node-down:aisbf-3'],
+  ['node-other-version:aisbf-1'],
+  [],
+  [],
+];
+const home = process.cwd();
+/** A folder that takes the reports and records, for whoever wants to look at them: `npm run docs:picture` does. */
+const kept = process.env['AISBF_CHECK_KEEP_NIGHTS'];
+/** An ordinary run takes the first half. */
+const NIGHTS = isWhole() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
+const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
+/** The other version is tolerated until the ninth night. */
+const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(9)}" }\n`;
+
+let folder: string;
+let lab: Lab;
+let receivers: Receivers;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check-nights-'));
+  lab = await startLab({ nodes: 3, engine: 'native' });
+  receivers = await startReceivers();
+  // As a command line has it: paths are relative to where it runs.
+  process.chdir(folder);
+});
+afterAll(async () => {
+  process.chdir(home);
+  if (kept !== undefined) await cp(join(folder, 'reports'), join(kept, 'reports'), { recursive: true });
+  await receivers?.[Symbol.asyncDispose]();
+  await lab?.stop();
+  await rm(folder, { recursive: true, force: true });
+});
+
+const notify = () => `notify:\n  slack: "\${SLACK}"\n  github: { repository: ops/cluster, token: "\${GITHUB}", api: ${receivers.url} }\n`;
+
+/** A command in the folder, at that time: its exit code and what it printed. */
+async function at(date: Date, run: (io: Parameters<typeof nightly>[1]) => Promise<void>) {
+  const [stdout, stderr]: [string[], string[]] = [[], []];
+  let ended = 0;
+  await run({
+    stdout: { write: (text) => stdout.push(text) },
+    stderr: { write: (text) => stderr.push(text) },
+    env: { ...lab.env, SLACK: `${receivers.url}/slack`, GITHUB: 'token-of-github' },
+    cwd: folder,
+    now: () => date,
+    end: (exitCode) => {
+      ended = exitCode;
+    },
+  });
+  return { exitCode: ended, stdout: stdout.join(''), stderr: stderr.join('') };
+}
+
+const threeOClock = (night: number): Date => new Date(`${dateOf(night)}T03:00:00Z`);
+
+/** `New aisbf-2`: what each message says, and of which node. */
+const messages = (): readonly string[] =>
+  receivers.received
+    .filter(({ path }) => path === '/slack')
+    .map(({ body }) => `${/"text":"(\w+)/.exec(body)?.[1]} ${/aisbf-\d/.exec(body)?.[0]}`);
+
+it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause and change, an issue that is closed, and a page with its history`, async () => {
+  const standing = new Map<string, { revert(): Promise<void> }>();
+  const told: Record<number, readonly string[]> = {};
+  const exitCodes: number[] = [];
+  for (const [index, faults] of NIGHTS.entries()) {
+    const night = index + 1;
+    for (const [name, fault] of standing) {
+      if (faults.includes(name)) continue;
+      await fault.revert();
+      standing.delete(name);
+    }
+    for (const name of faults.filter((one) => !standing.has(one))) {
+      const { fault, place } = findFault(name, lab.spec);
+      const targeted = fault.on(lab, place);
+      await targeted.inject();
+      standing.set(name, targeted);
+    }
+    const before = messages().length;
+    // Who repairs the last fault removes its waiver.
+    const waiver = faults.length === 0 ? '' : WAIVER;
+    const file = join(folder, 'aisbf-check.yaml');
+    await writeFile(file, `${lab.clusterFile.replace(/^allow: .*$/m, 'allow: []')}${notify()}${waiver}`);
+    const { exitCode, stderr } = await at(threeOClock(night), (io) => nightly({ cluster: file, failOn: 'error' }, io));
+    expect(stderr).not.toContain('Failed');
+    exitCodes.push(exitCode);
+    if (kept !== undefined) await copyFile(join(folder, 'reports', 'report.html'), join(kept, `night-${night}.html`));
+    if (messages().length > before) told[night] = messages().slice(before).toSorted();
+  }
+  const expected = Object.entries({
+    3: ['New aisbf-2'],
+    6: ['Resolved aisbf-2'],
+    7: ['New aisbf-3'],
+    8: ['Resolved aisbf-3'],
+    9: ['New aisbf-3'],
+    10: ['New aisbf-1', 'Resolved aisbf-3'],
+    11: ['New aisbf-3'],
+    12: ['Resolved aisbf-3'],
+    13: ['Resolved aisbf-1'],
+  }).filter(([night]) => Number(night) <= NIGHTS.length);
+  expect(told).toEqual(Object.fromEntries(expected));
+  expect(exitCodes).toEqual([0, 0, 1, 1, 1, 0, 1, 0, 1, 1, 1, 1, 0, 0].slice(0, NIGHTS.length));
+  // That of aisbf-2, which was repaired on the sixth night.
+  expect(receivers.issues[0]).toMatchObject({ title: expect.stringContaining('aisbf-2'), state: 'closed' });
+
+  const page = await readFile(join(folder, 'reports', 'report.html'), 'utf8');
+  expect(page).toContain(`Last 30 days: ${NIGHTS.length} runs`);
+  // Each finding has its change in its row, and in its message.
+  expect(page).toMatch(/<td><div>2026-12-03: aisbf-2 no longer has rotation support-private-rotation</);
+  expect(page).toMatch(/<td><div>2026-12-\d\d: aisbf-3 no longer responds</);
+  expect(receivers.received.find(({ path }) => path === '/slack')?.body).toContain('aisbf-2 no longer has rotation');
+  const { stdout } = await at(threeOClock(NIGHTS.length), (io) => history('reports', { since: 30 }, io));
+  expect(stdout).toContain(`example: ${NIGHTS.length} runs from 2026-12-01 to ${dateOf(NIGHTS.length)}`);
+  expect(stdout).toMatch(/changes in the cluster:\n {2}aisbf-\d .*\(between /);
+  process.stdout.write(`\n${stdout}`);
+});

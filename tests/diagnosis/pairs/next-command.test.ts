@@ -1,0 +1,103 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { Finding } from '../../../packages/aisbf-check/src/model/finding.js';
+import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { StandingLab } from '../../../packages/lab/src/score/standing-lab.js';
+import { runAndReplay } from '../../support/live-and-replay.js';
+import { drawn, sampleText } from '../../support/sample.js';
+import { scenarioSeed } from '../clusters/diagnose-lab.js';
+import { allCases, isWaitedFor } from '../faults/fault-cases.js';
+
+const SAMPLE = 20;
+const seed = scenarioSeed();
+const candidates = allCases.filter((one) => !isWaitedFor(one));
+const cases = drawn(candidates, SAMPLE, seed);
+
+const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
+
+/** What a person sees of a command, without what differs from one call to the next. */
+interface Seen {
+  readonly exitCode: number | undefined;
+  /** Of curl. */
+  readonly statuses: readonly string[];
+  readonly signs: readonly string[];
+}
+
+/** Text that matters beside statuses: the end of a stream, the upstream, a problem of `doctor`, the state of Redis, a certificate. */
+const SIGNS = /\[DONE\]|^x-aisbf-upstream: \S+|^✗ \S+|^(?:PONG|role:|maxmemory:|rdb_last_bgsave_status:|notAfter=|issuer=)[^\r\n]*/gim;
+
+/** Their commands show the fault by the timing of their output, or show its cause instead. */
+const NOT_IN_TEXT = ['balancer-buffers-streams', 'node-buffers-streams', 'cache-responds-late', 'cache-loses-keys'];
+
+/** These commands leave the comparison to their reader, or show the page of a check. They must still run. */
+const FOR_THE_READER = /^aisbf-check explain |; # (look|compare|the seconds|with the options) /;
+
+const distinct = (words: readonly string[]): readonly string[] => [...new Set(words)].sort();
+
+async function run(command: string, lab: Lab, cwd: string): Promise<Seen> {
+  const env = { ...lab.env, NO_COLOR: '1', PATH: `${programs}${delimiter}${process.env['PATH']}` };
+  const { stdout, exitCode } = await execa('sh', ['-c', command], { cwd, env, reject: false, timeout: 120_000 });
+  const codes = [...stdout.matchAll(/(?:HTTP\/\S+ |^)(\d{3})\b/gm)].map(([, code = '']) => (code === '000' ? 'no response' : code));
+  return {
+    exitCode,
+    statuses: distinct(codes.length === 0 && exitCode !== 0 ? ['no response'] : codes),
+    signs: distinct(stdout.match(SIGNS) ?? []),
+  };
+}
+
+/** Runs the command as it is printed, and on the healthy node that its comment names. Both must do what the comment says. */
+async function runWithFault(finding: Finding, lab: Lab, folder: string): Promise<Seen> {
+  const { next } = finding;
+  const seen = await run(next, lab, folder);
+  const [, here, there, node] = /; # (\d+|no response) here[^,]*(?:, (\d+) on (\S+))?$/.exec(next) ?? [];
+  if (here !== undefined) expect(seen.statuses, next).toContain(here);
+  const healthy = lab.nodes.find(({ spec }) => spec.id === node);
+  if (healthy !== undefined) {
+    const control = await run(next.replace(/https?:\/\/[^/]+/, healthy.url), lab, folder);
+    expect(control.statuses, next).toEqual([there]);
+  }
+  return seen;
+}
+
+async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]> {
+  const cluster = join(folder, 'cluster.yaml');
+  await writeFile(cluster, lab.clusterFile);
+  let { document } = await runAndReplay({ cluster, env: lab.env });
+  // A machine that is too busy cannot tell.
+  for (let runs = 1; runs < 3 && document.verdict === 'unknown'; runs += 1) ({ document } = await runAndReplay({ cluster, env: lab.env }));
+  expect(document.findings).not.toEqual([]);
+  return document.findings;
+}
+
+describe(`the next command prints something else with the fault than without it (${sampleText(cases.length, candidates.length, seed)})`, () => {
+  const standing = new StandingLab({ nodes: 3, engine: 'native', disguise: { seed } });
+  afterAll(() => standing.drop());
+
+  for (const { name, fault, place } of cases) {
+    it(name, async () => {
+      const lab = await standing.get();
+      const targeted = fault.on(lab, place);
+      const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
+      onTestFinished(() => rm(folder, { recursive: true, force: true }));
+      const faulty = new Map<Finding, Seen>();
+      await withFaults([targeted], async () => {
+        for (const finding of await findingsIn(lab, folder)) faulty.set(finding, await runWithFault(finding, lab, folder));
+      });
+      // A fault may be in the cluster file itself. Its command names the wrong path or token then, and its comment was checked.
+      const isOfFile = (await readFile(join(folder, 'cluster.yaml'), 'utf8')) !== lab.clusterFile;
+      await writeFile(join(folder, 'cluster.yaml'), lab.clusterFile);
+      for (const [finding, seen] of faulty) {
+        if (FOR_THE_READER.test(finding.next)) {
+          expect(seen.exitCode, finding.next).not.toBe(127);
+          continue;
+        }
+        if (NOT_IN_TEXT.includes(finding.id) || (isOfFile && finding.next.includes('; # '))) continue;
+        expect(await run(finding.next, lab, folder), `${finding.id}: ${finding.next}`).not.toEqual(seen);
+      }
+    });
+  }
+});

@@ -1,0 +1,46 @@
+import { describe, expect, test } from 'vitest';
+import { scenarioSeed } from '../../support/scenario-seed.js';
+import { engineFindings } from './engine-findings.js';
+import { countPathsFound, demands, onlyNoise, tallyOf, worldsOf } from './index.js';
+
+const seed = scenarioSeed();
+const WORLDS = 25;
+
+/**
+ * The engine alone on a few clusters of the bench, with bounds so generous that no seed misses them by bad luck. In the order of the demands: at least so
+ * many of 25 right.
+ */
+const MIN_RIGHT: Readonly<Record<string, number>> = {
+  '3x2x6, 1 cause, rate 1': 21,
+  '3x2x6, 1 cause, rate 0.5': 14,
+  '3x2x6, 2 causes, rate 1': 14,
+  '5x3x12, 1 cause, rate 0.5': 18,
+  '5x3x12, 2 causes, rate 0.5': 15,
+  'one cause, any size and rate: a provider behind rotations': 15,
+};
+
+describe(`simulated clusters with hidden causes (AISBF_CHECK_SEED=${seed})`, () => {
+  test.each(Object.entries(MIN_RIGHT))('%s', (name, least) => {
+    const demand = demands.find((one) => one.name === name);
+    if (demand === undefined) throw new Error(`Failed to find the demand '${name}': it has another name. Please correct this test.`);
+    const tally = tallyOf(worldsOf(demand, WORLDS, seed), engineFindings);
+    expect(tally.exact).toBeGreaterThanOrEqual(least);
+    expect(tally.wrongButSure).toBeLessThanOrEqual(3);
+  });
+
+  test('the attribution of diagnose keeps its figure of the first row', () => {
+    const worlds = demands.slice(0, 1).flatMap((demand) => [...worldsOf(demand, 50, 1)]);
+    expect(tallyOf(worlds).exact).toBeGreaterThanOrEqual(46);
+  });
+
+  test('links and stores: one cause and two', () => {
+    expect(countPathsFound(WORLDS, seed, 1, 1)).toBeGreaterThanOrEqual(22);
+    expect(countPathsFound(WORLDS, seed, 2, 1)).toBeGreaterThanOrEqual(19);
+  });
+
+  test('without a cause nobody is named for certain, and hardly anybody at all', () => {
+    const tally = tallyOf(worldsOf(onlyNoise, 2 * WORLDS, seed), engineFindings);
+    expect(tally.wrongButSure).toBeLessThanOrEqual(1);
+    expect(tally.exact).toBeGreaterThanOrEqual(42);
+  });
+});

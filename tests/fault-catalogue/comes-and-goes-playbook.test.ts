@@ -1,3 +1,0 @@
-import { eachComesAndGoes } from './fault-comes-and-goes.js';
-
-eachComesAndGoes('playbook');

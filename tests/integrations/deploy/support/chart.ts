@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { z } from 'zod';
+import { runProgram } from './programs.js';
+
+export const root = join(import.meta.dirname, '../../../..');
+export const chart = join(root, 'deploy/helm/aisbf-check');
+
+/** What a chart that can be installed must be given. */
+export const MIN = { image: { repository: 'registry.example/aisbf-check' }, clusterFile: 'nodes: ["http://n1:17765"]\n' };
+
+/** `helm template` with these values. */
+export const template = (values: object, ...options: readonly string[]) =>
+  runProgram('helm', ['template', 'shop', chart, '--values', '-', ...options], JSON.stringify(values));
+
+const podSpec = z.object({
+  containers: z.tuple([
+    z.object({
+      args: z.array(z.string()),
+      workingDir: z.string(),
+      env: z.array(z.object({ name: z.string(), value: z.string() })),
+      volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })),
+    }),
+  ]),
+  volumes: z.array(z.object({ name: z.string() }).loose()),
+});
+const jobSpec = z.object({ template: z.object({ spec: podSpec }) });
+const resource = z.object({
+  kind: z.string(),
+  metadata: z.object({ name: z.string(), annotations: z.record(z.string(), z.string()).optional() }),
+  data: z.record(z.string(), z.string()).optional(),
+  spec: z.unknown().optional(),
+});
+
+/** A Kubernetes object as the chart renders it. */
+export type Resource = z.infer<typeof resource>;
+
+/** The objects of a manifest. */
+export const resourcesIn = (manifest: string): readonly Resource[] =>
+  parseAllDocuments(manifest).map((document) => resource.parse(document.toJS()));
+
+/** The pod of a CronJob or a Job. */
+export function podOf({ kind, spec }: Resource): z.infer<typeof podSpec> {
+  const job =
+    kind === 'CronJob' ? z.object({ jobTemplate: z.object({ spec: jobSpec }) }).parse(spec).jobTemplate.spec : jobSpec.parse(spec);
+  return job.template.spec;
+}

@@ -1,0 +1,165 @@
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+import { observedBriefly } from '../../support/observed-briefly.js';
+import { npmEnv, packInto } from '../../support/tarballs.js';
+import { withFault } from '../../support/with-fault.js';
+import { type Receivers, startReceivers } from '../nightly/receivers.js';
+import { type Job, runAction } from './composite-action.js';
+
+const JOB_TOKEN = 'job-token-71c0';
+let folder: string;
+let job: Job;
+let lab: Lab;
+let receivers: Receivers;
+let tarballs: Awaited<ReturnType<typeof packInto>>;
+
+/** The variables of the lab's cluster file, as somebody writes them into a workflow. */
+const variables = (): string =>
+  `${Object.entries(lab.env)
+    .map(([name, value]) => `${name}=${value}`)
+    .join('\n')}\n`;
+const inWorkspace = (name: string): string => join(job.workspace, name);
+const read = (name: string): Promise<string> => readFile(inWorkspace(name), 'utf8');
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check-action-'));
+  tarballs = await packInto(folder);
+  receivers = await startReceivers();
+  lab = await startLab({ nodes: 2, engine: 'native' });
+  job = {
+    workspace: join(folder, 'repository'),
+    temporary: join(folder, 'temporary'),
+    action: fileURLToPath(new URL('../../..', import.meta.url)),
+    token: JOB_TOKEN,
+    env: { ...npmEnv(), GITHUB_TOKEN: undefined },
+  };
+  // Somebody else's repository: a cluster file and nothing else. The action's checkout is this one, which is built.
+  await execa('git', ['init', '--quiet', job.workspace]);
+  const notify = `notify:\n  github: { repository: ops/cluster, token: "\${GITHUB_TOKEN}", api: "${receivers.url}" }\n`;
+  await writeFile(inWorkspace('aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}\n${notify}`);
+});
+
+afterAll(async () => {
+  await lab?.stop();
+  await receivers?.[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+describe('the action in an empty repository', () => {
+  test('gate of a healthy cluster: passes, and shows no value of a variable', async () => {
+    const { exitCode, log, summary, outputs } = await runAction(job, { variables: variables() });
+    expect({ exitCode, log }).toMatchObject({ exitCode: 0 });
+    expect(outputs).toEqual({ 'exit-code': '0', verdict: 'pass', cause: '', record: expect.stringMatching(/^reports\/.*\.ndjson$/) });
+    expect(summary).toMatch(/^## aisbf-check \S+: passed/);
+    expect(log).not.toContain('::error');
+    expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
+    const shown = log.split('\n').filter((line) => !line.startsWith('::add-mask::'));
+    const secrets = Object.values(lab.env).filter((value) => !value.startsWith('http'));
+    expect(secrets.length).toBeGreaterThan(2);
+    for (const secret of secrets) {
+      expect(log).toContain(`::add-mask::${secret}`);
+      expect(shown.join('\n')).not.toContain(secret);
+    }
+  });
+
+  test('gate of a cluster with a fault: fails, and the cause is in annotation, summary, outputs and reports', async () => {
+    const { exitCode, log, summary, outputs } = await withFault(lab, 'node-down:aisbf-2', () => runAction(job, { variables: variables() }));
+    expect({ exitCode, log }).toMatchObject({ exitCode: 1 });
+    expect(outputs).toMatchObject({ 'exit-code': '1', verdict: 'fail', cause: expect.stringContaining('aisbf-2') });
+    const cause = outputs['cause'] ?? '';
+    expect(log).toMatch(new RegExp(`^::error title=${cause}::${cause}`, 'm'));
+    expect(summary).toMatch(new RegExp(`^## aisbf-check \\S+: failed\\n\\n### (ERROR|CRITICAL): ${cause}`));
+    expect(documentSchema.parse(JSON.parse(await read('reports/document.json')))).toMatchObject({ exitCode: 1 });
+    expect(await read('reports/junit.xml')).toContain(cause);
+    expect(await read('reports/report.html')).toContain(cause);
+    expect(existsSync(inWorkspace(outputs['record'] ?? ''))).toBe(true);
+  });
+
+  test('nightly: opens one issue with the token of the job, and closes it', async () => {
+    const night = () => runAction(job, { command: 'nightly', variables: variables() });
+    const first = await withFault(lab, 'node-down:aisbf-2', night);
+    expect(first).toMatchObject({ exitCode: 1, outputs: { cause: expect.stringContaining('aisbf-2') } });
+    expect(receivers.issues).toMatchObject([{ title: first.outputs['cause'], state: 'open' }]);
+    expect(receivers.received[0]?.headers.authorization).toBe(`token ${JOB_TOKEN}`);
+    // What the action keeps between two nights.
+    await cp(inWorkspace('reports/history.sqlite'), join(folder, 'history.sqlite'));
+    await rm(inWorkspace('reports'), { recursive: true });
+    await mkdir(inWorkspace('reports'));
+    await cp(join(folder, 'history.sqlite'), inWorkspace('reports/history.sqlite'));
+    expect(await night()).toMatchObject({ exitCode: 0 });
+    expect(receivers.issues).toMatchObject([{ state: 'closed' }]);
+  });
+
+  test('takes tarballs, and options of the command', async () => {
+    await mkdir(inWorkspace('tools'));
+    await cp(tarballs['aisbf-check'], inWorkspace('tools/aisbf-check.tgz'));
+    const inputs = { packages: './tools/*.tgz', options: '--check node-health --node aisbf-1', variables: variables() };
+    expect(await runAction(job, inputs)).toMatchObject({ exitCode: 0, outputs: { verdict: 'pass' } });
+    const { checks } = documentSchema.parse(JSON.parse(await read('reports/document.json')));
+    expect(checks.map(({ id }) => id)).toEqual(['node-health']);
+  });
+
+  test('takes the aisbf-check of the project if there is one', async () => {
+    await rename(join(job.temporary, 'aisbf-check', 'node_modules'), inWorkspace('node_modules'));
+    await rm(join(job.temporary, 'aisbf-check'), { recursive: true });
+    const inputs = { options: '--check node-health', variables: variables() };
+    // A checkout with nothing but the action's file cannot be built.
+    const action = join(folder, 'bare-action');
+    await cp(join(job.action, 'action.yml'), join(action, 'action.yml'));
+    expect(await runAction({ ...job, action }, inputs)).toMatchObject({ exitCode: 0, outputs: { verdict: 'pass' } });
+  });
+
+  test('takes a command that starts aisbf-check, as its input meant at first', async () => {
+    const inputs = { command: 'npx --no-install aisbf-check', options: '--check node-health', variables: variables() };
+    expect(await runAction(job, inputs)).toMatchObject({ exitCode: 0, outputs: { 'exit-code': '0', verdict: 'pass' } });
+    expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
+  });
+
+  test('at its earlier path it has its earlier inputs, output and files', async () => {
+    const earlier: Job = {
+      ...job,
+      action: join(job.action, '.github/actions/gate'),
+      env: { ...job.env, ...lab.env, GITHUB_TOKEN: JOB_TOKEN },
+    };
+    await rm(inWorkspace('reports'), { recursive: true });
+    const passed = await runAction(earlier, {});
+    expect(passed).toMatchObject({
+      exitCode: 0,
+      outputs: { 'exit-code': '0' },
+      summary: expect.stringMatching(/^## aisbf-check \S+: passed/),
+    });
+    expect(documentSchema.parse(JSON.parse(await read('reports/gate.json')))).toMatchObject({ exitCode: 0, record: 'reports/gate.ndjson' });
+    for (const file of ['gate.ndjson', 'junit.xml', 'allure-results/gate']) expect(existsSync(inWorkspace(`reports/${file}`))).toBe(true);
+
+    const command = 'node node_modules/aisbf-check/bin/aisbf-check.js --debug';
+    const down = () => runAction(earlier, { command, cluster: 'aisbf-check.yaml', allow: 'spends', 'fail-on': 'warning' });
+    expect(await withFault(lab, 'node-down:aisbf-2', down)).toMatchObject({ exitCode: 1, outputs: { 'exit-code': '1' } });
+    const lost = await runAction(earlier, { cluster: 'nowhere.yaml' });
+    expect(lost).toMatchObject({
+      exitCode: 78,
+      outputs: { 'exit-code': '78' },
+      summary: expect.stringContaining('could not run (exit code 78)'),
+    });
+  });
+
+  test('says in annotation and summary why it could not run', async () => {
+    const { exitCode, log, summary, outputs } = await runAction(job, { cluster: 'nowhere.yaml' });
+    expect({ exitCode, outputs }).toEqual({ exitCode: 78, outputs: { 'exit-code': '78', verdict: '', cause: '', record: '' } });
+    expect(log).toMatch(/^::error title=aisbf-check could not run \(exit code 78\)::Failed to .*nowhere\.yaml/m);
+    expect(summary).toMatch(/^## aisbf-check could not run \(exit code 78\)\n\n```text\nFailed to .*nowhere\.yaml/);
+  });
+
+  test('names the line of variables that it cannot read, not its text', async () => {
+    const { exitCode, log } = await runAction(job, { variables: 'A=1\n\nsecret-without-a-name\n' });
+    expect({ exitCode, log }).toEqual({ exitCode: 1, log: expect.stringContaining('line 3 is not NAME=VALUE') });
+    expect(log).not.toContain('secret-without-a-name');
+  });
+});

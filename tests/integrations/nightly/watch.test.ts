@@ -1,0 +1,74 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { watch } from '../../../packages/nightly/src/commands/watch-run.js';
+import { aWorkspace } from '../../cli/command-line.js';
+import { inTerminal } from '../../cli/terminal.js';
+import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
+
+const CTRL_C = '\x03';
+
+test('watch shows the state, writes what changes, and ends with a record', async () => {
+  await using place = await aWorkspace();
+  await using one = await startTinyNode();
+  const two = await startTinyNode();
+  await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
+  const terminal = inTerminal(place.folder, { TINY_TOKEN }, ['watch', '--every', '1s', '--check', 'node-health,node-models'], 'changes');
+  const changes = () => readFileSync(join(place.folder, 'changes'), 'utf8');
+  await terminal.until('node-health');
+  await terminal.until('next run');
+  expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}watching tiny\n$/);
+
+  await two[Symbol.asyncDispose]();
+  await terminal.until('✗');
+  await terminal.until('next run');
+  expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}NEW +.*n2/m);
+  await expect.poll(changes).toMatch(/ {2}CHANGED +n2 no longer responds$/m);
+  terminal.press(CTRL_C);
+  expect(await terminal.ended).toBe(1);
+  const [, last = ''] = /record of the last run: (\S+)/.exec(terminal.shown()) ?? [];
+  const kept = readdirSync(join(place.folder, 'reports'));
+  expect(kept).toContain(last.replace('reports/', ''));
+  expect(await place.run('changes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('\n  n2 no longer responds\n') });
+});
+
+test('of seven runs watch keeps the last green one, the one with the change and the last one', async () => {
+  await using place = await aWorkspace();
+  await using one = await startTinyNode();
+  await using two = await startTinyNode();
+  const cluster = await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
+  let [run, requests] = [1, 0];
+  // Watch reads its clock only between runs, so the node never goes in the middle of one. The minute is the number of the run.
+  function now(): Date {
+    if (one.requests.length > requests) {
+      if (run === 4) void two[Symbol.asyncDispose]();
+      if (run === 7) process.listeners('SIGINT').at(-1)?.('SIGINT');
+      [run, requests] = [run + 1, one.requests.length];
+    }
+    return new Date(Date.UTC(2030, 0, 1, 0, run));
+  }
+  const silent = { write: () => true };
+  const io = { stdout: silent, stderr: silent, env: { TINY_TOKEN }, cwd: place.folder, now, end: () => undefined };
+  const cwd = process.cwd();
+  onTestFinished(() => process.chdir(cwd));
+  process.chdir(place.folder);
+  await watch({ cluster, every: 0, check: ['node-models'] }, io);
+  const kept = readdirSync(join(place.folder, 'reports')).map((name) => Number(/T00-(\d+)/.exec(name)?.[1]));
+  expect(kept).toEqual([4, 5, 7]);
+});
+
+test('watch ends when the budget of the cluster file is used up, or its time', async () => {
+  await using place = await aWorkspace();
+  await using node = await startTinyNode();
+  const file = tinyClusterFile([node]);
+  await place.write('aisbf-check.yaml', `${file}budget: { requests: 5 }\n`);
+  const spent = await place.run('watch', '--every', '1s', '--check', 'node-health');
+  expect(spent.stderr).toMatch(/^\d+ runs?, 5 requests, 0 completions$/m);
+  expect(node.requests).toHaveLength(5);
+  await place.write('aisbf-check.yaml', file);
+  expect(await place.run('watch', '--every', '5s', '--for', '1s')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringMatching(/^1 run, /m),
+    stdout: expect.stringMatching(/^\S+ {2}watching tiny\n\S+ {2}FOUND +No user identity is declared/),
+  });
+});

@@ -1,0 +1,83 @@
+import { spawnSync } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { source } from 'axe-core';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { episodesOf } from '../../../packages/nightly/src/history/episodes.js';
+import { historySection } from '../../../packages/nightly/src/history/history-section.js';
+import { aWorkspace } from '../../cli/command-line.js';
+
+const record = join(import.meta.dirname, '../../../fixtures/records/0.99.87-n3-on-another-database.ndjson');
+const browser = ['chromium', 'google-chrome'].find((name) => spawnSync(name, ['--version']).error === undefined);
+
+const seen = z.object({
+  isDark: z.boolean(),
+  cut: z.array(z.string()),
+  violations: z.array(z.object({ id: z.string(), where: z.array(z.string()) })),
+});
+
+/** What the browser does on the page: axe's rules, with the result as the title. */
+const CHECK = `axe.run().then(({ violations }) => { document.title = JSON.stringify({
+  isDark: matchMedia('(prefers-color-scheme: dark)').matches,
+  cut: [...document.querySelectorAll('body, .scroll')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.ariaLabel ?? 'page'),
+  violations: violations.map(({ id, nodes }) => ({ id, where: nodes.slice(0, 3).map(({ html }) => html.slice(0, 200)) })) }); })`;
+
+/** Opens a page and lets axe-core read it. */
+async function violationsOn(page: string, folder: string, isDark: boolean): Promise<z.infer<typeof seen>> {
+  const file = join(folder, 'checked.html');
+  await writeFile(join(folder, 'axe.js'), source);
+  await writeFile(
+    file,
+    page.replace(
+      '</body>',
+      () => `${isDark ? '<style>body { max-width: 375px }</style>' : ''}<script src="axe.js"></script><script>${CHECK}</script></body>`,
+    ),
+  );
+  const words = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run'];
+  const { stdout } = await execa(browser ?? '', [
+    ...words,
+    `--user-data-dir=${join(folder, 'browser')}`,
+    `--blink-settings=preferredColorScheme=${isDark ? 0 : 1}`,
+    // The dark page is that of a phone.
+    `--window-size=${isDark ? 500 : 1200},900`,
+    '--virtual-time-budget=60000',
+    '--dump-dom',
+    `file://${file}`,
+  ]);
+  const [, title = ''] = /<title>(.*?)<\/title>/s.exec(stdout) ?? [];
+  return seen.parse(JSON.parse(title.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&')));
+}
+
+const night = (date: string, has: boolean) => ({
+  at: `2026-12-${date}T03:00:00.000Z`,
+  isWhole: true,
+  findings: has ? [{ id: 'node-down', title: 'n3 does not respond', severity: 'error' as const, fingerprint: 'x', isWaived: false }] : [],
+});
+
+// Debian's package is large, and only this test needs it: .ci/run installs it.
+test.skipIf(browser === undefined)(
+  'the page has no defect that axe-core knows and no table is cut, light on a desk and dark on a phone',
+  async () => {
+    await using place = await aWorkspace();
+    await place.run('judge', record, '--report', 'html=page.html');
+    const runs = [night('01', false), night('02', true), night('03', false)];
+    expect(episodesOf(runs)).toHaveLength(1);
+    const flaky = { testCase: 'route-matrix/n1/-/-/-/-', runs: 9, failures: 4, changes: 5, lastPassed: null, lastFailed: null };
+    const section = await historySection(runs, [flaky], 30);
+    const page = (await readFile(join(place.folder, 'page.html'), 'utf8')).replace('<h2>Checks</h2>', () => `${section}<h2>Checks</h2>`);
+    for (const isDark of [false, true]) expect(await violationsOn(page, place.folder, isDark)).toEqual({ isDark, cut: [], violations: [] });
+  },
+);
+
+test('failing checks come first, and the timeline has a legend', async () => {
+  await using place = await aWorkspace();
+  await place.run('judge', record, '--report', 'html=page.html');
+  const page = await readFile(join(place.folder, 'page.html'), 'utf8');
+  const [, grid = ''] = /<table class="grid">.*?<tbody>(.*?)<\/tbody>/s.exec(page) ?? [];
+  const rowsFail = grid.split('</tr>').map((row) => row.includes('class="fail"'));
+  expect(rowsFail[0]).toBe(true);
+  expect(rowsFail.lastIndexOf(true)).toBe(rowsFail.indexOf(false) - 1);
+  expect(page).toContain('<span class="swatch fail"></span>no response');
+});

@@ -1,0 +1,94 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { loadSync, type MethodDefinition } from '@grpc/proto-loader';
+import { httpServer } from '../../probe/support/servers.js';
+import { type ExportedSpan, spansIn } from './otlp-spans.js';
+
+const SERVICE = 'opentelemetry.proto.collector.trace.v1.TraceService';
+
+/** The `Export` method of the protocol's own definition: how its messages are read and written. */
+function exportMethod(): MethodDefinition<object, object> {
+  const includeDirs = [fileURLToPath(new URL('../../../fixtures/opentelemetry-proto', import.meta.url))];
+  const definition = loadSync('opentelemetry/proto/collector/trace/v1/trace_service.proto', { includeDirs, longs: String });
+  const service = definition[SERVICE];
+  if (service === undefined || 'format' in service || !('Export' in service)) throw new Error(`there is no ${SERVICE}`);
+  return service['Export'];
+}
+
+/** What takes traces as an OpenTelemetry collector does. */
+export interface Collector extends AsyncDisposable {
+  readonly url: string;
+  readonly spans: readonly ExportedSpan[];
+  /** Of each request, how many spans it had. */
+  readonly batches: readonly number[];
+  readonly headers: readonly IncomingHttpHeaders[];
+  /** Everything that was sent, unpacked, to look for what must not be there. */
+  text(): string;
+}
+
+export interface CollectorOptions {
+  /** What it answers, if it takes nothing. */
+  readonly status?: number;
+  /** Of each request it says that it took this many spans less. */
+  readonly rejectedSpans?: number;
+}
+
+/** Over HTTP, in protobuf and JSON. */
+export async function startCollector({ status = 200, rejectedSpans = 0 }: CollectorOptions = {}): Promise<Collector> {
+  const method = exportMethod();
+  const spans: ExportedSpan[] = [];
+  const batches: number[] = [];
+  const headers: IncomingHttpHeaders[] = [];
+  const bodies: Buffer[] = [];
+  const server = await httpServer(async (request, response) => {
+    headers.push(request.headers);
+    const sent = await buffer(request);
+    const body = request.headers['content-encoding'] === 'gzip' ? gunzipSync(sent) : sent;
+    bodies.push(body);
+    const isJson = request.headers['content-type'] === 'application/json';
+    if (request.url !== '/v1/traces' || status !== 200) return response.writeHead(status === 200 ? 404 : status).end();
+    const got = spansIn(isJson ? JSON.parse(body.toString()) : method.requestDeserialize(body));
+    spans.push(...got);
+    batches.push(got.length);
+    const answer = rejectedSpans === 0 ? {} : { partialSuccess: { rejectedSpans, errorMessage: 'too old' } };
+    return response
+      .writeHead(200, { 'content-type': isJson ? 'application/json' : 'application/x-protobuf' })
+      .end(isJson ? JSON.stringify(answer) : method.responseSerialize(answer));
+  });
+  return {
+    url: server.url,
+    spans,
+    batches,
+    headers,
+    text: () => Buffer.concat(bodies).toString('latin1'),
+    [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
+  };
+}
+
+/** Over gRPC. */
+export async function startGrpcCollector(): Promise<AsyncDisposable & Pick<Collector, 'url' | 'spans'>> {
+  const spans: ExportedSpan[] = [];
+  const server = new Server();
+  server.addService(
+    { Export: exportMethod() },
+    {
+      Export: (call: { readonly request: unknown }, respond: (error: null, response: object) => void) => {
+        spans.push(...spansIn(call.request));
+        respond(null, {});
+      },
+    },
+  );
+  const port = await new Promise<number>((resolve, reject) =>
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) => (error ? reject(error) : resolve(bound))),
+  );
+  return {
+    url: `http://127.0.0.1:${port}`,
+    spans,
+    async [Symbol.asyncDispose]() {
+      server.forceShutdown();
+    },
+  };
+}

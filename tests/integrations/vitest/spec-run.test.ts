@@ -1,0 +1,106 @@
+import { join } from 'node:path';
+import { startFakeAisbf } from 'fake-aisbf';
+import { afterAll, expect, test, vi } from 'vitest';
+import { FailedProviders } from '../../../packages/aisbf-check/src/run/vitest/failed-providers.js';
+import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
+import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
+import { testFilesOf } from '../../../packages/aisbf-check/src/run/vitest/plugin/test-files.js';
+import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { aProject } from './project.js';
+
+const node = await startTinyNode();
+afterAll(() => node[Symbol.asyncDispose]());
+afterAll(() => void vi.unstubAllEnvs());
+
+const FAILING = 'name: a, request: GET /, expect: { json: { message: hello } }';
+const CHAT = 'name: a, as: nobody, chat: { model: p/m, prompt: hi }';
+
+/** Does what the plugin's runner process does for one spec on one node. */
+async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = {}) {
+  const { folder } = await aProject({
+    'aisbf-check.yaml': `${tinyClusterFile([node], false)}specs: [a.yaml]\n${clusterKeys}`,
+    'a.yaml': `- { ${spec} }`,
+  });
+  const file = join(folder, 'a.yaml');
+  const job = { options: { ...options, cluster: join(folder, 'aisbf-check.yaml') }, sessionFolder: folder, withAllure: false };
+  const { testsOf, retry } = await runSpecs({ ...job, isWatching: false, files: [{ file }] }, new AbortController().signal);
+  const { findings, specs } = testsOf(file);
+  const { id, outcome } = specs[0]?.tests[0] ?? expect.unreachable();
+  return { findings, outcome, retry: async (retryNumber: number) => (await retry([id], retryNumber))[0] };
+}
+
+const WAIVER = 'waivers: [{ finding: spec-fails, culprits: [a], reason: known, expires: 2999-01-01 }]';
+
+test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
+  [FAILING, '', {}, 'failed', /^expected .*hello.*, got /],
+  [`${FAILING}, severity: warning`, '', {}, 'skipped', /^warning: expected /],
+  [`${FAILING}, severity: warning`, '', { failOn: 'warning' }, 'failed', /^expected /],
+  [FAILING, WAIVER, {}, 'skipped', /^waived until 2999-01-01.*known/],
+  [`${FAILING}, skip: later`, 'require: [specs]', {}, 'skipped', /later/],
+  [CHAT, '', {}, 'skipped', /spends/],
+  [CHAT, 'require: [specs]', {}, 'broken', /^no result: .*spends/],
+  [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^no result: .*budget/],
+])('%s with %j and %j is %s', async (spec, clusterKeys, options, state, message) => {
+  const { outcome, findings } = await run(spec, clusterKeys, options);
+  expect(outcome).toMatchObject({ state, message: expect.stringMatching(message) });
+  expect(findings.some((finding) => finding.outcome.state === 'failed')).toBe(state === 'failed');
+});
+
+test('a failure that the baseline has too is skipped', async () => {
+  const record = join((await aProject({})).folder, 'run.ndjson');
+  await run(FAILING, '', { record });
+  expect((await run(FAILING, '', { baseline: record })).outcome).toMatchObject({
+    state: 'skipped',
+    message: expect.stringContaining('has it too'),
+  });
+});
+
+test('retries count against the budget', async () => {
+  const budget = 12;
+  const before = node.requests.length;
+  const { retry } = await run(FAILING, `budget: { requests: ${budget} }`);
+  const left = budget - (node.requests.length - before);
+  expect(left).toBeGreaterThan(0);
+  for (let retryNumber = 1; retryNumber <= left; retryNumber++) expect((await retry(retryNumber))?.message).not.toContain('Not repeated');
+  expect(await retry(left + 1)).toMatchObject({ state: 'failed', message: expect.stringContaining('Not repeated: the budget') });
+  expect(node.requests.length - before).toBe(budget);
+});
+
+test('other checks run only if the options name them', async () => {
+  const countListings = (): number => node.requests.filter((request) => request.endsWith('/models')).length;
+  await run(FAILING);
+  expect(countListings()).toBe(0);
+  await run(FAILING, '', { checks: 'all' });
+  expect(countListings()).toBeGreaterThan(0);
+});
+
+test('routes and consistency are tests of the cluster file', async () => {
+  await using fake = await startFakeAisbf();
+  vi.stubEnv('FAKE_TOKEN', fake.globalToken);
+  const { folder } = await aProject({
+    'a.yaml': `- { ${FAILING} }`,
+    'aisbf-check.yaml': `name: fake
+nodes: [{ id: n1, url: "${fake.url}" }]
+identities: [{ id: ops, kind: global, token: "\${FAKE_TOKEN}" }]
+routes: [{ id: good, model: alpha/chat-model, expect: { maxTokens: 100000 } }, { id: bad, model: beta/chat-model, expect: { content: Paris } }]
+consistency: [{ id: root, request: GET /, project: providers, expect: equal, value: [alpha, beta] }]
+specs: [a.yaml]`,
+  });
+  const file = join(folder, 'aisbf-check.yaml');
+  expect(await testFilesOf(file)).toEqual([file, join(folder, 'a.yaml')]);
+  const job = { options: { cluster: file, allow: ['spends' as const] }, sessionFolder: folder, withAllure: false, isWatching: false };
+  const { specs } = (await runSpecs({ ...job, files: [{ file }] }, new AbortController().signal)).testsOf(file);
+  expect(specs.flatMap(({ name, tests }) => tests.map((listed) => `${name} > ${listed.name}: ${listed.outcome.state}`))).toEqual([
+    'route good > on n1: passed',
+    'route good > cost on n1: passed',
+    'route bad > on n1: failed',
+    'consistency root > on n1: passed',
+  ]);
+});
+
+test('a failed provider is spared until its cooldown has ended', async () => {
+  const failed = new FailedProviders((await aProject({})).folder, { name: 'shop' });
+  failed.add([{ node: 'n1', provider: 'alpha' }], 0);
+  expect(failed.recent(299_000)).toEqual([{ node: 'n1', provider: 'alpha' }]);
+  expect(failed.recent(300_000)).toEqual([]);
+});

@@ -1,0 +1,157 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { startFakeAisbf } from 'fake-aisbf';
+import { afterEach, beforeEach, expect, expectTypeOf, test } from 'vitest';
+import { z } from 'zod';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
+import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
+import type { SuiteOptions } from '../../../packages/aisbf-check/src/run/vitest/options.js';
+import { planSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-plan.js';
+import { runForSuite } from '../../../packages/aisbf-check/src/run/vitest/suite-run.js';
+import { testNodes } from '../../../packages/aisbf-check/src/run/vitest/test-nodes.js';
+import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+
+const root = join(import.meta.dirname, '../../..');
+let folder: string;
+let tiny: readonly TinyNode[];
+const sent = (): number => tiny.flatMap(({ requests }) => requests).length;
+const writeCluster = (more = '') => writeFile(join(folder, 'aisbf-check.yaml'), tinyClusterFile(tiny) + more);
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check-suite-'));
+  tiny = await Promise.all([startTinyNode(), startTinyNode(), startTinyNode({ token: 'another-token' })]);
+  await writeCluster();
+});
+afterEach(async () => {
+  for (const node of tiny) await node[Symbol.asyncDispose]();
+  await rm(folder, { recursive: true, force: true });
+});
+
+/** What `clusterTests` does in that file, without defining tests. */
+async function call(testFile: string, options: SuiteOptions<string> = {}) {
+  const plan = await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, ...options });
+  const run = await runForSuite(plan, { folder, testFile, onRerun: undefined, say: () => undefined });
+  return { ...run.result, seed: run.result.view.ctx.seed, nodes: testNodes(plan, run) };
+}
+
+const vitestResults = z.object({
+  testResults: z.array(z.object({ assertionResults: z.array(z.object({ title: z.string(), status: z.string() })) })),
+});
+
+test('two files in parallel share one run, begin with its finding, and give Allure the id under either name', async () => {
+  await mkdir(join(folder, 'node_modules'));
+  await symlink(join(root, 'packages', 'aisbf-check'), join(folder, 'node_modules', 'aisbf-check'));
+  for (const name of ['vitest', 'allure-vitest']) await symlink(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  const files = { a: "checks: ['identities'], record: 'run.ndjson'", b: "nodes: ['n3'], names: 'sentence'" };
+  for (const [name, options] of Object.entries(files))
+    await writeFile(
+      join(folder, `${name}.test.mjs`),
+      `import { clusterTests } from 'aisbf-check/vitest';\nawait clusterTests({ ${options} });`,
+    );
+  const args = ['run', '--maxWorkers=2', '--reporter=json', '--reporter=allure-vitest/reporter'];
+  const { stdout } = await execa(process.execPath, [join(root, 'node_modules/vitest/vitest.mjs'), ...args], {
+    cwd: folder,
+    env: { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN },
+    extendEnv: false,
+    reject: false,
+  });
+  const [first, second] = vitestResults.parse(JSON.parse(stdout)).testResults.map(({ assertionResults }) => assertionResults[0]);
+  expect(first).toEqual({ title: expect.stringMatching(/^finding: .*n3/), status: 'failed' });
+  expect(second).toEqual(first);
+  expect((await readRecord(join(folder, 'run.ndjson'))).ended?.spent.requests).toBe(sent());
+
+  const results = join(folder, 'allure-results');
+  const names = (await readdir(results)).filter((name) => name.endsWith('-result.json'));
+  const allure = await Promise.all(names.map(async (name): Promise<unknown> => JSON.parse(await readFile(join(results, name), 'utf8'))));
+  const historyId = 'identities/n3/ops/-/-/accepted';
+  const labels = expect.arrayContaining([{ name: 'finding', value: 'node-lacks-global-token' }]);
+  for (const name of [historyId, expect.stringContaining('as ops on n3')])
+    expect(allure).toContainEqual(
+      expect.objectContaining({ name, historyId, status: 'failed', labels, description: expect.stringContaining('**Cause:**') }),
+    );
+});
+
+test('other tokens, and the same call again, get a new run', async () => {
+  const { seed } = await call('a');
+  expect((await call('b')).seed).toBe(seed);
+  expect((await call('c', { env: { TINY_TOKEN: 'another-token' } })).seed).not.toBe(seed);
+  expect((await call('a')).seed).not.toBe(seed);
+});
+
+test.each<SuiteOptions>([{ nodes: ['n1'] }, { nodes: ['n1'], checks: ['identities'], run: 'own' }])(
+  '%j narrows the run',
+  async (options) => {
+    const { view, nodes } = await call('a', options);
+    expect(new Set(view.cells.map(({ cell }) => cell.node))).toEqual(new Set(['n1']));
+    expect(nodes.map(({ id }) => id)).toEqual(['n1']);
+  },
+);
+
+test('a typo is an error, for the compiler and before anything is sent', async () => {
+  expectTypeOf<{ checks: ['route-matrix'] }>().toExtend<SuiteOptions>();
+  expectTypeOf<{ checks: ['route-matirx'] }>().not.toExtend<SuiteOptions>();
+  await expect(call('a', { checks: ['route-matirx'] })).rejects.toThrow("the nearest is 'route-matrix'");
+  await expect(call('a', { names: 'sentence', nodes: ['n9'] })).rejects.toThrow('there is no such node');
+  expect(sent()).toBe(0);
+});
+
+test('a request of a test carries the token, is recorded without it, and changes no finding', async () => {
+  const path = join(folder, 'run.ndjson');
+  const { nodes, document } = await call('a', { record: path });
+  const responses = await Promise.all(nodes.map(({ request }) => request('GET /health', { as: 'ops' })));
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 403]);
+  expect(responses[0]?.json()).toEqual({ status: 'ok' });
+  expect(await nodes[0]?.request('/mine')).toMatchObject({ status: 401 });
+  await expect(nodes[0]?.request('POST /mine')).rejects.toThrow('runs only as the dedicated test user');
+  await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow("the nearest is 'ops'");
+  const record = await readRecord(path);
+  expect(record.observations.at(-1)?.question).toMatchObject({ path: '/mine' });
+  expect(record.ended?.spent.requests).toBe(sent());
+  expect(await readFile(path, 'utf8')).not.toContain(TINY_TOKEN);
+  const titles = ({ findings }: typeof document) => findings.map(({ title }) => title);
+  expect(titles(assess(record, allChecks, { now: new Date() }).document)).toEqual(titles(document));
+});
+
+test('a request with another method follows the rules for specs', async () => {
+  await using node = await startFakeAisbf();
+  const identities = `[{ id: ops, kind: global, token: "\${OPS}" }, { id: probe, kind: user, username: alice, harness: true, token: "\${PROBE}" }]`;
+  await writeFile(join(folder, 'aisbf-check.yaml'), `name: fake\nnodes: [{ id: n1, url: "${node.url}" }]\nidentities: ${identities}\n`);
+  const record = join(folder, 'run.ndjson');
+  const requestWith = async (allow: SuiteOptions['allow']) => {
+    const env = { OPS: node.globalToken, PROBE: node.user.token };
+    const [first] = (await call('a', { env, allow, record, checks: ['same-version'], run: 'own' })).nodes;
+    return first?.request ?? expect.unreachable();
+  };
+  const line = 'POST /api/v1/chat/completions';
+  const json = { model: 'alpha/chat-model', messages: [{ role: 'user', content: 'hi' }] };
+
+  const readOnly = await requestWith([]);
+  await expect(readOnly(line, { as: 'ops', json })).rejects.toThrow('Please allow spends');
+  await expect(readOnly(line, { as: 'ops', json, effect: 'read' })).rejects.toThrow('its effect is always spends');
+  await expect(readOnly('DELETE /x', { as: 'probe' })).rejects.toThrow('Please allow mutates');
+  expect(await readOnly('/version', { headers: { authorization: 'Bearer wrong' } })).toMatchObject({ status: 403 });
+  expect(node.requests()).toEqual([]);
+
+  const request = await requestWith(['spends', 'mutates']);
+  await expect(request('DELETE /x', { as: 'probe' })).rejects.toThrow('production');
+  expect((await request(line, { as: 'ops', json })).json()).toHaveProperty('choices');
+  expect((await readRecord(record)).ended?.spent.completions).toBe(1);
+  node.behave({ kind: 'status', status: 500 });
+  expect((await request(line, { as: 'ops', json })).status).toBe(500);
+  const calls = node.requests().length;
+  await expect(request(line, { as: 'ops', json })).rejects.toThrow('Failed to send');
+  expect(node.requests()).toHaveLength(calls);
+});
+
+test('the run and the requests of its tests have one budget', async () => {
+  const budget = 40;
+  await writeCluster(`budget: { requests: ${budget} }\n`);
+  const [node] = (await call('a', { checks: ['same-version'], run: 'own' })).nodes;
+  expect(sent()).toBeLessThan(budget);
+  for (let left = budget - sent(); left > 0; left--) await node?.request('/');
+  await expect(node?.request('/')).rejects.toThrow(`the budget of ${budget} requests is used up`);
+  expect(sent()).toBe(budget);
+});

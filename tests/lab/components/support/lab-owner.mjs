@@ -1,0 +1,19 @@
+/**
+ * Owns a small lab until it is killed. Argument: what to do once it stands: `stay` or `leave`. Writes the lab's folder to stdout.
+ */
+import { createJiti } from 'jiti';
+
+const then = process.argv[2];
+const lab = createJiti(new URL('../../../../packages/lab/src/', import.meta.url).href);
+const { startWarden } = await lab.import('./process/warden.js');
+const { startMariadb } = await lab.import('./stores/mariadb.js');
+const { startRedis } = await lab.import('./stores/redis.js');
+
+const warden = await startWarden();
+if (then === 'stay') {
+  await startMariadb(warden, { name: 'mysql' });
+  await startRedis(warden, { name: 'redis' });
+  // Whatever they do, they are this process's children; it never ends by itself.
+  setInterval(() => undefined, 3_600_000);
+}
+process.stdout.write(`${warden.dir}\n`);

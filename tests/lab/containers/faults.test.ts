@@ -1,0 +1,71 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Fault } from '../../../packages/lab/src/faults/define-fault.js';
+import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
+import { knownFaults } from '../../../packages/lab/src/faults/registry.js';
+import { withFaults } from '../../../packages/lab/src/faults/with-faults.js';
+import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
+import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
+import { diagnoseLab, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
+import { drawn, sampleText } from '../../support/sample.js';
+import { expectDiagnosed } from '../../support/with-fault.js';
+import { type LabPool, startLabs } from './support/lab-pool.js';
+import { describeDocker } from './support/when-docker.js';
+
+const seed = scenarioSeed();
+const MINUTES = 60_000;
+
+/** Most of a test is waiting for what does not answer: another lab can be asked meanwhile. */
+const LABS = 2;
+
+/** An ordinary run takes so many of the faults; the nightly run takes each. */
+const SAMPLE = 2;
+
+/** One place of each fault; the seed says which. */
+function targetsDrawn(): readonly (readonly [string, Fault, string])[] {
+  const random = seededRandom(seed);
+  const spec = labSpec({ nodes: 3 });
+  return knownFaults
+    .filter(({ engine }) => engine !== 'native')
+    .map((fault) => {
+      const targets = fault.targets(spec);
+      const target = targets[Math.floor(random() * targets.length)] ?? '';
+      return [target === '' ? fault.id : `${fault.id}:${target}`, fault, target];
+    });
+}
+
+const possible = targetsDrawn();
+const cases = drawn(possible, SAMPLE, seed);
+
+/** One of these in an ordinary run: nearly every request waits for what does not answer. */
+const everywhere = drawn(
+  [
+    ['node-cut-from-mysql', 'no-node-reaches-database'],
+    ['node-cut-from-redis', 'every-chat-fails'],
+  ] as const,
+  1,
+  seed,
+);
+
+/** The faults of every engine, and those that only containers give, on labs that stand. */
+describeDocker(`faults in containers (${sampleText(cases.length, possible.length, seed)})`, () => {
+  let labs: LabPool;
+  beforeAll(async () => {
+    labs = await startLabs(LABS, { nodes: 3, engine: 'docker', disguise: { seed } });
+  }, 4 * MINUTES);
+  afterAll(() => labs?.stop(), 2 * MINUTES);
+
+  // The time is also that of waiting for a lab.
+  it.concurrent.each(cases)('%s is found, and nobody else is blamed', { timeout: 10 * MINUTES }, (_name, fault, target) =>
+    labs.use((lab) => expectDiagnosed(lab, fault.on(lab, target))),
+  );
+
+  it.concurrent.each(everywhere)('%s on every node is %s, and nothing else', { timeout: 10 * MINUTES }, (id, finding) =>
+    labs.use(async (lab) => {
+      const { fault } = findFault(id, lab.spec);
+      const onEveryNode = lab.spec.nodes.map((node) => fault.on(lab, node.id));
+      const { findings } = await withFaults(onEveryNode, () => diagnoseLab(lab));
+      expect(findings.map((one) => one.id)).toEqual([finding]);
+      expect(findings[0]?.culprits.map(({ factor }) => factor)).not.toContain('node');
+    }),
+  );
+});

@@ -1,0 +1,98 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { compareCommands } from './compare/compare-commands.js';
+import { comparePackages } from './compare/compare-packages.js';
+import { compareSchemas, type Way } from './compare/compare-schemas.js';
+import { type Action, actionsOf } from './surface/actions.js';
+import { packagesOf, programOf } from './surface/checkout.js';
+import { commandsOf } from './surface/commands.js';
+import { exitCodesOf } from './surface/exit-codes.js';
+import { idsOf } from './surface/ids.js';
+
+/** @returns what workflows of others give to an action or take from it, and cannot today */
+function compareActions(released: Readonly<Record<string, Action>>, today: Readonly<Record<string, Action>>): readonly string[] {
+  return Object.entries(released).flatMap(([path, action]) => {
+    const now = today[path];
+    if (now === undefined) return [`${path} is gone`];
+    const kinds = (['inputs', 'secrets'] as const).flatMap((kind) => [
+      ...Object.keys(action[kind]).flatMap((name) => (name in now[kind] ? [] : [`${path}: ${name} of ${kind} is gone`])),
+      ...Object.entries(now[kind]).flatMap(([name, { required }]) =>
+        required === true && action[kind][name]?.required !== true ? [`${path}: ${name} of ${kind} is required`] : [],
+      ),
+    ]);
+    return [...kinds, ...action.outputs.flatMap((name) => (now.outputs.includes(name) ? [] : [`${path}: output ${name} is gone`]))];
+  });
+}
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const released = join(root, 'fixtures', 'released');
+const packages = packagesOf(root);
+const programs: Readonly<Record<string, string>> = Object.assign({}, ...packages.map((one) => one.programs));
+const commands = Object.assign({}, ...Object.values(programs).map((program) => commandsOf(program)));
+const exitCodes = exitCodesOf(programOf(root));
+const ids = Object.values(idsOf(root)).flat();
+
+/** Files that users write; the other schemas are of documents that they read. */
+const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json'];
+
+const read = (...path: readonly string[]) => readFileSync(join(released, ...path), 'utf8');
+const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'surface')));
+
+/** Without differences that are meant: `meant.yaml` has them by their reason, for all entries of a package at once. */
+function withoutMeant(commit: string, found: readonly string[]): readonly string[] {
+  const meant: Readonly<Record<string, readonly string[]>> = existsSync(join(released, commit, 'meant.yaml'))
+    ? parse(read(commit, 'meant.yaml'))
+    : {};
+  const known = Object.values(meant).flat();
+  return found.filter((difference) => !known.includes(difference.replace(/^[\w/-]+: /, '')));
+}
+
+describe.each(commits)('what %s offered', (commit) => {
+  const surface = (name: string): string => join(released, commit, 'surface', name);
+
+  test('exports take and give at least what they did', () => {
+    const types = Object.fromEntries(
+      readdirSync(surface('types')).map((name) => [name.replace(/\.d\.ts$/, ''), join(surface('types'), name)]),
+    );
+    expect(withoutMeant(commit, comparePackages(types, packages, root))).toEqual([]);
+  });
+
+  test('commands accept every option and value', () => {
+    expect(withoutMeant(commit, compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs))).toEqual([]);
+  });
+
+  test.each(readdirSync(surface('schemas')))('%s allows what it did', (name) => {
+    const file = packages.map(({ folder }) => join(folder, 'schema', name)).find(existsSync);
+    const way: Way = WRITTEN.includes(name) ? 'written' : 'read';
+    const today = file === undefined ? undefined : JSON.parse(readFileSync(file, 'utf8'));
+    expect(
+      withoutMeant(
+        commit,
+        compareSchemas(JSON.parse(read(commit, 'surface', 'schemas', name)), today, way).map((text) => `${name} ${text}`),
+      ),
+    ).toEqual([]);
+  });
+
+  test('ids are those of today, or lead there', () => {
+    const before: Readonly<Record<string, readonly string[]>> = parse(read(commit, 'surface', 'ids.yaml'));
+    const renamed = Object.values(before)
+      .flat()
+      .filter((id) => !ids.includes(id));
+    const pages = renamed.map(
+      (id) => execFileSync(process.execPath, [programOf(root), 'explain', id.split(':')[0] ?? id], { encoding: 'utf8' }).split('\n')[0],
+    );
+    for (const page of pages) expect(ids).toContain(page);
+  });
+
+  test('commands end with the same exit codes', () => {
+    expect(exitCodes).toMatchObject(parse(read(commit, 'surface', 'exit-codes.yaml')));
+  });
+
+  test('actions and workflows take the same inputs', () => {
+    expect(withoutMeant(commit, compareActions(parse(read(commit, 'surface', 'actions.yaml')), actionsOf(root)))).toEqual([]);
+  });
+});

@@ -1,0 +1,50 @@
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { checksFor } from '../../../packages/aisbf-check/src/checks/own/load-own-checks.js';
+import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.js';
+import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
+import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
+import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
+
+/** Checks that users may have written for 2a6bb79, and the results that it gave on a healthy lab. */
+const THEN = join(import.meta.dirname, '../../../fixtures/released/2a6bb79/own-checks');
+const OWN = [
+  'chats-complete',
+  'changes-its-mind',
+  'listings',
+  'looks-on',
+  'no-server-banner',
+  'not-the-second',
+  'own-bracket',
+  'own-stores',
+  'three-rounds',
+];
+
+const resultsIn = (view: RunView): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    view.cells
+      .filter(({ cell }) => OWN.includes(cell.check) || cell.check.startsWith('throws-'))
+      .map(({ id, verdict }) => [id, `${verdict.status} ${verdict.code}`]),
+  );
+
+test('checks of 2a6bb79 give the results of then, and their record gives them again', async () => {
+  const expected: unknown = JSON.parse(await readFile(join(THEN, 'results.json'), 'utf8'));
+  const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-then-'));
+  await using lab = await startLab({ nodes: 3, engine: 'native' });
+  try {
+    await cp(join(THEN, 'checks'), join(folder, 'checks'), { recursive: true });
+    const cluster = join(folder, 'aisbf-check.yaml');
+    await writeFile(cluster, lab.clusterFile);
+    const record = join(folder, 'run.ndjson');
+    const { view, document } = await runChecks({ cluster, env: lab.env, record });
+    expect(resultsIn(view)).toEqual(expected);
+    expect(document.findings).toMatchObject([{ culprits: [{ factor: 'node', level: 'aisbf-2' }], checks: ['not-the-second'] }]);
+    const again = assess(await readRecord(record), await checksFor(cluster), { now: new Date() });
+    expect(resultsIn(again.view)).toEqual(expected);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});

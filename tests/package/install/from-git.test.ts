@@ -1,0 +1,86 @@
+import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { z } from 'zod';
+import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
+import { install } from '../../support/tarballs.js';
+import { expectDocumentedImportsToResolve } from './documented-imports.js';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+/** What git ignores, and what is large. */
+const NOT_COPIED = ['.git', 'node_modules', 'dist', 'reports'];
+const manifest = z.object({ exports: z.record(z.string(), z.unknown()) });
+
+let folder: string;
+let project: string;
+
+const run = (command: string, ...words: readonly string[]) => execa(command, words, { cwd: project, env: { TINY_TOKEN }, reject: false });
+const aisbfCheck = (...words: readonly string[]) => run('npx', '--no-install', 'aisbf-check', ...words);
+
+/** A repository of what is here now, committed or not. */
+async function repositoryIn(path: string): Promise<void> {
+  await cp(root, path, { recursive: true, filter: (file) => !NOT_COPIED.includes(basename(file)) });
+  const git = (...words: readonly string[]) =>
+    execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...words], { cwd: path });
+  await git('init', '--quiet');
+  await git('add', '--all');
+  await git('commit', '--quiet', '--message', 'everything');
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'aisbf-check from git '));
+  project = join(folder, 'empty');
+  await mkdir(project);
+  await repositoryIn(join(folder, 'clone'));
+  // npm clones it, installs what a build needs, builds and packs. Scripts are what builds it.
+  await install(project, `git+${pathToFileURL(join(folder, 'clone')).href}`, 'vitest@4', '--ignore-scripts=false');
+}, 1_800_000);
+
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+test('a git URL gives an empty folder the program', async () => {
+  const core: unknown = JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8'));
+  const { stdout, exitCode } = await aisbfCheck('--version');
+  expect(core).toMatchObject({ version: stdout });
+  expect(exitCode).toBe(0);
+});
+
+test('every entry point is there for import', async () => {
+  const { exports } = manifest.parse(JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8')));
+  const entries = Object.keys(exports).map((entry) => `aisbf-check${entry.slice(1)}`);
+  const modules = entries.filter((entry) => !entry.endsWith('.json') && !/\/(vitest|msw)$/.test(entry));
+  const script = `
+    import { existsSync } from 'node:fs';
+    const missing = ${JSON.stringify(entries)}.filter((entry) => !existsSync(new URL(import.meta.resolve(entry))));
+    const loaded = await Promise.all(${JSON.stringify(modules)}.map((entry) => import(entry)));
+    process.stdout.write(JSON.stringify({ missing, empty: loaded.filter((one) => Object.keys(one).length === 0).length }));`;
+  await writeFile(join(project, 'entries.mjs'), script);
+  const { stdout, stderr } = await run(process.execPath, 'entries.mjs');
+  expect({ stdout, stderr }).toEqual({ stdout: '{"missing":[],"empty":0}', stderr: '' });
+});
+
+test.each(['latency', 'node-on-another-database', 'node-on-sqlite', 'commands'])('explain %s has its page', async (id) => {
+  const { stdout, exitCode } = await aisbfCheck('explain', id);
+  expect(stdout.length).toBeGreaterThan(300);
+  expect(exitCode).toBe(0);
+});
+
+test('nightly keeps its history', async () => {
+  await using node = await startTinyNode();
+  await writeFile(join(project, 'aisbf-check.yaml'), tinyClusterFile([node]));
+  const { stderr, exitCode } = await aisbfCheck('nightly');
+  expect({ stderr, exitCode }).toMatchObject({ exitCode: 0 });
+  expect((await aisbfCheck('history')).exitCode).toBe(0);
+});
+
+test('a lab finds its fault', async () => {
+  const lab = ['lab', '--engine', 'native', '--nodes', '2', '--fault', 'node-on-sqlite:aisbf-2'];
+  const { stdout, exitCode } = await aisbfCheck(...lab, '--', 'npx', '--no-install', 'aisbf-check', 'diagnose');
+  expect(stdout).toContain('aisbf-2 does not use the shared database');
+  expect(exitCode).toBe(1);
+});
+
+test('everything that the docs import or a command writes resolves, with its types', () => expectDocumentedImportsToResolve(project));

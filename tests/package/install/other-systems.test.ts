@@ -1,0 +1,41 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+
+const scripts = join(import.meta.dirname, '../../../scripts');
+
+/** Runs JavaScript beside the scripts, with no program on the PATH. */
+const evaluate = (code: string, env: Readonly<Record<string, string>> = {}) =>
+  execa(process.execPath, ['--input-type=module', '--eval', code], { cwd: scripts, env: { PATH: '', ...env }, reject: false });
+
+test('no script starts npm or npx by name, which fails on Windows', () => {
+  const byName = readdirSync(scripts, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.mjs'))
+    .filter((name) => /\b(spawn|spawnSync|execFileSync|execa)\('np[mx]'/.test(readFileSync(join(scripts, name), 'utf8')));
+  expect(byName).toEqual([]);
+});
+
+test('in a script of package.json, npm is started without a program of that name', async () => {
+  const { stdout: variables } = await execa('npm', ['run', 'env']);
+  const npm = /^npm_execpath=(.*)$/m.exec(variables)?.[1] ?? '';
+  const code = "import { spawnNpm } from './npm.mjs'; spawnNpm(['--version'], { stdio: 'inherit' });";
+  expect((await evaluate(code, { npm_execpath: npm })).stdout).toMatch(/^\d+\.\d+\.\d+$/);
+});
+
+test('outside of one, Windows starts npm through its shell, with quoted arguments', async () => {
+  const code = `import { npmCommand } from './npm.mjs';
+    console.log(JSON.stringify(npmCommand(['pack', 'C:/My Files'], { platform: 'win32', env: {} })));`;
+  expect(JSON.parse((await evaluate(code)).stdout)).toEqual({ program: 'npm "pack" "C:/My Files"', args: [], shell: true });
+});
+
+test.each([
+  ['darwin', 'Please run: brew install mariadb redis openssl'],
+  ['win32', 'Please use WSL'],
+])('the setup on %s, without MariaDB and Redis, says: %s', async (platform, advice) => {
+  const { stderr } = await evaluate(
+    `import { main, programs } from './setup.mjs'; await main(() => programs('${platform}', () => false));`,
+  );
+  expect(stderr).toContain(advice);
+  expect(stderr).not.toContain('apt-get');
+});

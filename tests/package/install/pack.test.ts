@@ -1,0 +1,219 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { z } from 'zod';
+import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
+import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
+import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { resultsIn } from '../../integrations/reports/allure-results.js';
+import { install, npmEnv, packInto, VITEST } from '../../support/tarballs.js';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+/** The limits of what who diagnoses has to install. */
+const MAX_PACKAGES = 60;
+const MAX_BYTES = 40 * 2 ** 20;
+
+const lockfile = z.object({ packages: z.record(z.string(), z.unknown()) });
+
+const OWN_SUITE = `
+import { clusterTests, expectNoFindings } from 'aisbf-check/vitest';
+import { test } from 'vitest';
+
+const { document } = await clusterTests({ cluster: 'aisbf-check.yaml' });
+test('nothing is to blame', () => expectNoFindings(document));
+`;
+
+let project: string;
+let node: TinyNode;
+let files: readonly string[];
+let tarballs: Awaited<ReturnType<typeof packInto>>;
+
+/** Class and name of every test case of a JUnit report. */
+const testCasesIn = (xml: string): readonly string[] =>
+  [...xml.matchAll(/<testcase\b[^>]*>/g)].map(([tag]) => `${/ classname="([^"]*)"/.exec(tag)?.[1]} ${/ name="([^"]*)"/.exec(tag)?.[1]}`);
+
+const inProject = (command: string, ...words: readonly string[]) =>
+  execa(command, words, { cwd: project, env: { TINY_TOKEN, CI: '1' }, reject: false });
+
+beforeAll(async () => {
+  project = await mkdtemp(join(tmpdir(), 'aisbf-check-pack-'));
+  node = await startTinyNode();
+  tarballs = await packInto(project);
+  files = (await execa('tar', ['tzf', tarballs['aisbf-check']])).stdout.split('\n').map((path) => path.replace('package/', ''));
+  await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'module' }));
+  await writeFile(join(project, 'aisbf-check.yaml'), tinyClusterFile([node]));
+  await install(project, tarballs['aisbf-check']);
+}, 600_000);
+
+afterAll(async () => {
+  await node[Symbol.asyncDispose]();
+  await rm(project, { recursive: true, force: true });
+});
+
+test('holds what it needs and nothing of its making', () => {
+  for (const needed of [
+    'dist/cli/main.js',
+    'dist/vitest/runner-entry.js',
+    'schema/cluster.schema.json',
+    'schema/specs.schema.json',
+    'schema/document.schema.json',
+    'LICENSE',
+    'README.md',
+  ]) {
+    expect(files).toContain(needed);
+  }
+  expect(files.filter((path) => /^(src|tests|fixtures|reports|node_modules)\//.test(path))).toEqual([]);
+});
+
+test.each(['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'] as const)(
+  '%s: every entry point has its code and its types',
+  async (name) => {
+    const local = { cwd: join(root, 'tools', 'test-deps'), preferLocal: true };
+    await execa('publint', ['--strict', tarballs[name]], local);
+    await execa('attw', [tarballs[name], '--profile', 'esm-only'], local);
+  },
+);
+
+test('is a small install for who diagnoses', async () => {
+  const modules = join(project, 'node_modules');
+  const { packages } = lockfile.parse(JSON.parse(await readFile(join(modules, '.package-lock.json'), 'utf8')));
+  expect(Object.keys(packages).length).toBeLessThanOrEqual(MAX_PACKAGES);
+  const { stdout } = await execa('du', ['-sb', modules]);
+  expect(Number.parseInt(stdout, 10)).toBeLessThanOrEqual(MAX_BYTES);
+});
+
+test.each([
+  ['lab', 'aisbf-check-lab'],
+  ['score', 'aisbf-check-lab'],
+  ['history', 'aisbf-check-nightly'],
+])('%s without its packages says how to add them from a clone, before any probe', async (command, missing) => {
+  const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', ...command.split(' '));
+  expect(stderr).toBe(
+    `Failed to run ${command}: ${missing} is not installed. Please run: npm run pack in a clone of aisbf-check, then the install command that it prints`,
+  );
+  expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 70 });
+  expect(node.requests).toEqual([]);
+});
+
+test('writes every report with nothing installed beside it', async () => {
+  const record = join(root, 'fixtures/records/0.99.87-healthy.ndjson');
+  const reports = reportFormats.map((format) => `${format}=written/${format}`).join(',');
+  const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'judge', record, '--report', reports);
+  expect({ stderr, exitCode }).toEqual({ stderr: '', exitCode: 0 });
+  expect((await readdir(join(project, 'written'))).sort()).toEqual([...reportFormats].sort());
+});
+
+test('gates without Vitest, and writes JUnit and Allure results', async () => {
+  const gate = ['npx', '--no-install', 'aisbf-check', 'gate', '--json', '--allure', 'allure', '--junit'] as const;
+  const { stdout, stderr, exitCode } = await inProject(...gate, 'without-vitest.xml');
+  expect(stderr).toMatch(/^(\d+) tests, JUnit report in without-vitest\.xml, Allure results in allure$/m);
+  expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
+  expect(exitCode).toBe(0);
+  expect(testCasesIn(await readFile(join(project, 'without-vitest.xml'), 'utf8'))).toContain('node-health node-health/n1/-/-/-/-');
+  expect(resultsIn(join(project, 'allure')).get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed' });
+}, 120_000);
+
+test('the rest is installed beside it, and the lab needs no fake-aisbf from a registry', async () => {
+  // This comes first, so that npm never gets to ask a registry for that name.
+  const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
+  expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
+  await install(project, tarballs['aisbf-check-lab'], ...VITEST);
+}, 300_000);
+
+test('answers for its version', async () => {
+  const version: unknown = JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8'));
+  const { stdout, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', '--version');
+  expect(version).toMatchObject({ version: stdout });
+  expect(exitCode).toBe(0);
+});
+
+test('gates from inside somebody else’s node_modules', async () => {
+  const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--json');
+  expect(stderr).not.toContain('Failed');
+  expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
+  expect(exitCode).toBe(0);
+  expect(stderr).toMatch(/^\d+ tests, JUnit report in reports\/junit\.xml$/m);
+  const [withVitest, without] = await Promise.all(
+    ['reports/junit.xml', 'without-vitest.xml'].map((name) => readFile(join(project, name), 'utf8')),
+  );
+  expect(testCasesIn(withVitest ?? '')).toEqual(testCasesIn(without ?? ''));
+}, 120_000);
+
+test('a trace needs nothing beside it, but for gRPC, which says what', async () => {
+  const diagnose = ['npx', '--no-install', 'aisbf-check', 'diagnose', '--report'];
+  await inProject('env', ...diagnose, 'otlp=trace.jsonl');
+  expect(await readFile(join(project, 'trace.jsonl'), 'utf8')).toContain('"name":"run tiny"');
+  const { stderr, exitCode } = await inProject('env', 'OTEL_EXPORTER_OTLP_PROTOCOL=grpc', ...diagnose, 'otlp');
+  expect(stderr).toMatch(/is not installed\. Please run: npm install --save-dev @opentelemetry\/exporter-trace-otlp-grpc@\S+$/m);
+  expect(exitCode).toBe(0);
+}, 120_000);
+
+test('writes Allure results from there, with nothing of its own place in them', async () => {
+  const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--allure', 'allure');
+  expect({ stderr, exitCode }).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Allure results in allure') });
+  const results = resultsIn(join(project, 'allure'));
+  expect(results.get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed', historyId: 'node-health/n1/-/-/-/-' });
+  expect(JSON.stringify([...results.values()])).not.toContain('node_modules');
+}, 120_000);
+
+test('runs a suite of their own, one test per cell', async () => {
+  await mkdir(join(project, 'tests'), { recursive: true });
+  await writeFile(join(project, 'tests', 'cluster.test.ts'), OWN_SUITE);
+  const { stdout, exitCode } = await inProject('npx', '--no-install', 'vitest', 'run', '--reporter=json');
+  const names = z
+    .object({ testResults: z.array(z.object({ assertionResults: z.array(z.object({ fullName: z.string(), status: z.string() })) })) })
+    .parse(JSON.parse(stdout))
+    .testResults.flatMap(({ assertionResults }) => assertionResults);
+  expect(names).toContainEqual({ fullName: 'node-health/n1/-/-/-/-', status: 'passed' });
+  expect(names).toContainEqual({ fullName: 'nothing is to blame', status: 'passed' });
+  expect(exitCode).toBe(0);
+}, 120_000);
+
+test('is a library with types', async () => {
+  const script =
+    "import { allChecks, defineCheck, runChecks } from 'aisbf-check';\nimport { defineFault, startLab } from 'aisbf-check-lab';\nprocess.stdout.write([allChecks.length > 7, ...[defineCheck, defineFault, runChecks, startLab].map((it) => typeof it)].join(' '));";
+  await writeFile(join(project, 'library.mjs'), script);
+  const { stdout } = await inProject(process.execPath, 'library.mjs');
+  expect(stdout).toBe('true function function function function');
+  const installed = join(project, 'node_modules', 'aisbf-check');
+  const { exports } = JSON.parse(await readFile(join(installed, 'package.json'), 'utf8'));
+  const types = await readFile(join(installed, exports['.'].types), 'utf8');
+  expect(types).toContain('runChecks');
+});
+
+test('the lab runs from a shell in an empty folder, with nothing installed', async () => {
+  const empty = await mkdtemp(join(tmpdir(), 'aisbf-check-npx-'));
+  try {
+    const packages = Object.values(tarballs).map((file) => `--package=${file}`);
+    const words = [
+      'exec',
+      '--yes',
+      '--prefer-offline',
+      ...packages,
+      '--',
+      'aisbf-check',
+      'lab',
+      '--engine',
+      'native',
+      '--nodes',
+      '1',
+      '--',
+      'node',
+      '-p',
+    ];
+    // An optional part of Testcontainers would be compiled where there is a compiler.
+    const env = { ...npmEnv(), npm_config_ignore_scripts: 'true' };
+    const { stdout, exitCode, stderr } = await execa('npm', [...words, 'process.env.AISBF_CHECK_CLUSTER'], {
+      cwd: empty,
+      env,
+      reject: false,
+    });
+    expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
+    expect(stdout).toMatch(/aisbf-check\.yaml$/);
+  } finally {
+    await rm(empty, { recursive: true, force: true });
+  }
+}, 300_000);

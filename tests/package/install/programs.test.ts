@@ -1,0 +1,70 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parse } from 'acorn';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { documentedImports } from './documented-imports.js';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+const manifest = z.object({
+  version: z.string(),
+  engines: z.object({ node: z.string() }),
+  bin: z.record(z.string(), z.string()),
+  exports: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.string())])),
+  dependencies: z.record(z.string(), z.string()),
+});
+const manifestIn = async (folder: string) => manifest.parse(JSON.parse(await readFile(join(root, folder, 'package.json'), 'utf8')));
+
+/** Every program that npm links: of the packages, and of the package that an install from git makes of the repository. */
+const programs = (
+  await Promise.all(
+    ['.', 'packages/aisbf-check', 'packages/fake-aisbf'].map(async (folder) =>
+      Object.entries((await manifestIn(folder)).bin).map(([name, file]) => [join(folder, file), name] as const),
+    ),
+  )
+).flat();
+
+test.each(programs)('%s: Node.js 12 can read it', async (file) => {
+  const text = await readFile(join(root, file), 'utf8');
+  // What Node.js 12 knows is ECMAScript 2019 and import(). As a script: a static import, or await outside of a function, is an error.
+  const script = text.replaceAll(/\bimport\(/g, 'load(');
+  expect(() => parse(script, { ecmaVersion: 2019, sourceType: 'script', allowHashBang: true })).not.toThrow();
+});
+
+test.each(programs)('%s names the Node.js that it needs before it does anything', async (file, name) => {
+  const { engines } = await manifestIn('.');
+  const older = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '18.20.8' } });";
+  const preloaded = `data:text/javascript,${encodeURIComponent(older)}`;
+  const { stdout, stderr, exitCode } = await execa(process.execPath, ['--import', preloaded, join(root, file), '--version'], {
+    reject: false,
+  });
+  expect({ stdout, stderr, exitCode }).toEqual({
+    stdout: '',
+    stderr: `Node.js 18.20.8 is too old: ${name} needs ${engines.node.replace('>=', '')} or newer`,
+    exitCode: 70,
+  });
+});
+
+test('the repository is the same package for npm as packages/aisbf-check', async () => {
+  const [whole, core] = await Promise.all([manifestIn('.'), manifestIn('packages/aisbf-check')]);
+  const inside = (path: string): string => path.replace('./', './packages/aisbf-check/');
+  const expected = Object.entries(core.exports).map(([entry, to]) => {
+    if (entry === './package.json') return [entry, to];
+    return [
+      entry,
+      typeof to === 'string' ? inside(to) : Object.fromEntries(Object.entries(to).map(([kind, path]) => [kind, inside(path)])),
+    ];
+  });
+  expect(whole.exports).toEqual(Object.fromEntries(expected));
+  expect(whole).toMatchObject({ version: core.version, engines: core.engines, dependencies: core.dependencies });
+});
+
+test('the docs and generated files import only what an install from git exports', async () => {
+  const exported = Object.keys((await manifestIn('.')).exports).map((subpath) => `aisbf-check${subpath.slice(1)}`);
+  const specifiers = documentedImports.map(({ specifier }) => specifier);
+  expect(specifiers).toEqual(expect.arrayContaining(['aisbf-check/vitest', 'aisbf-check/lab/reproduce', 'aisbf-check/fake/msw']));
+  expect(specifiers.filter((specifier) => !exported.includes(specifier))).toEqual([]);
+});

@@ -1,0 +1,62 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { install, packInto, VITEST } from '../../../support/tarballs.js';
+
+export interface Ended {
+  readonly exitCode: number | undefined;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** An empty project of somebody else's that has the packed tarball installed, and nothing of this repository. */
+export interface Project extends AsyncDisposable {
+  /** A new folder below the project with these files, and no cluster file unless one is given. */
+  folder(name: string, files?: Readonly<Record<string, string>>): Promise<string>;
+  /** Runs the installed command. Only the variables given, `PATH` and `HOME` reach it. */
+  run(cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
+  /** The installed command, for whoever runs it by other means. */
+  readonly command: string;
+  /** Runs another command that came with the package. */
+  tool(name: string, cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
+  /** Runs a script of the project. */
+  node(cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
+}
+
+/** Packs this repository and installs the tarballs as a user does. `dist` must be built. */
+export async function installTarball(): Promise<Project> {
+  const project = await mkdtemp(join(tmpdir(), 'aisbf-check-stranger-'));
+  const tarballs = await packInto(project);
+  await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'module' }));
+  await install(project, ...Object.values(tarballs), ...VITEST);
+  const ended = async (
+    command: string,
+    cwd: string,
+    words: readonly string[],
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<Ended> => {
+    const only = { PATH: process.env['PATH'] ?? '', HOME: project, NO_COLOR: '1', ...env };
+    const { exitCode, stdout, stderr } = await execa(command, words, { cwd, env: only, extendEnv: false, reject: false });
+    return { exitCode, stdout, stderr };
+  };
+  const binary = (name: string) => join(project, 'node_modules', '.bin', name);
+  return {
+    async folder(name, files = {}) {
+      const folder = join(project, name);
+      await mkdir(folder);
+      for (const [file, text] of Object.entries(files)) {
+        await mkdir(dirname(join(folder, file)), { recursive: true });
+        await writeFile(join(folder, file), text);
+      }
+      return folder;
+    },
+    command: binary('aisbf-check'),
+    run: (cwd, words, env) => ended(binary('aisbf-check'), cwd, words, env),
+    tool: (name, cwd, words, env) => ended(binary(name), cwd, words, env),
+    node: (cwd, words, env) => ended(process.execPath, cwd, words, env),
+    async [Symbol.asyncDispose]() {
+      await rm(project, { recursive: true, force: true });
+    },
+  };
+}

@@ -1,0 +1,88 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingHttpHeaders } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { onTestFinished } from 'vitest';
+import { specs } from '../../../packages/aisbf-check/src/checks/specs/check.js';
+import type { RunChecksOptions } from '../../../packages/aisbf-check/src/run/run-checks.js';
+import { runAndReplay } from '../../support/live-and-replay.js';
+import { httpServer } from '../support/servers.js';
+
+export interface Received {
+  readonly node: string;
+  readonly method: string;
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+export interface Reply {
+  readonly status?: number;
+  readonly headers?: Record<string, string>;
+  readonly json?: unknown;
+  readonly text?: string;
+}
+
+export type Respond = (request: Received) => Reply | Promise<Reply>;
+
+export const completion = (message: object, more: object = {}): Reply => ({
+  json: { id: 'chat-1', choices: [{ message: { role: 'assistant', ...message }, finish_reason: 'stop' }], ...more },
+});
+
+async function startNode(node: string, respond: Respond, received: Received[]) {
+  const server = await httpServer(async (incoming, response) => {
+    const { method = '', url = '', headers } = incoming;
+    const request = { node, method, url, headers, body: await buffer(incoming) };
+    received.push(request);
+    const { status = 200, json, text = JSON.stringify(json ?? {}), ...reply } = await respond(request);
+    response.writeHead(status, { 'content-type': 'application/json', ...reply.headers }).end(text);
+  });
+  onTestFinished(() => Promise.resolve(server[Symbol.asyncDispose]()));
+  return server;
+}
+
+interface Options extends RunChecksOptions {
+  /** More lines of the cluster file. */
+  readonly clusterKeys?: string;
+  readonly environment?: string;
+  readonly nodeIds?: readonly string[];
+}
+
+/** Runs a spec file against three HTTP servers, and demands that the record gives the same results again. */
+export async function runSpecs(
+  specFile: string,
+  respond: Respond,
+  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], ...options }: Options = {},
+) {
+  const received: Received[] = [];
+  const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
+  const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-specs-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const cluster = join(folder, 'aisbf-check.yaml');
+  writeFileSync(join(folder, 'app.yaml'), specFile);
+  writeFileSync(
+    cluster,
+    `name: test
+environment: ${environment}
+contract: aisbf-0.99
+release: 0.99.87
+nodes: ${JSON.stringify(ids.map((id, index) => ({ id, url: servers[index]?.url })))}
+identities:
+  - { id: ops, kind: global, token: "\${OPS}" }
+  - { username: alice, role: admin, token: "\${ALICE}" }
+  - { username: probe, harness: true, token: "\${PROBE}" }
+specs: [app.yaml]
+${clusterKeys}`,
+  );
+  const env = { OPS: 'token-of-ops', ALICE: 'token-of-alice', PROBE: 'token-of-probe', ...options.env };
+  const result = await runAndReplay({ cluster, checks: [specs], ...options, env });
+  const { document, view } = result;
+  const findings = document.findings.map(({ id, severity, title, culprits }) => ({
+    id,
+    severity,
+    title,
+    suspects: culprits.map(({ level }) => level),
+  }));
+  return { ...result, received, findings, exitCode: document.exitCode, results: view.cells.map(({ verdict }) => verdict) };
+}
