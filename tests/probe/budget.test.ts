@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
-import { BudgetLedger } from '../../packages/aisbf-check/src/probe/budget.js';
+import { BudgetLedger } from '../../packages/aisbf-check/src/probe/scheduler/budget.js';
 import { TOKENS_OF_ONE } from '../../packages/aisbf-check/src/record/tokens-of.js';
 import { clusterOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';

@@ -7,7 +7,7 @@ import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluste
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
-import { runBatch } from '../../packages/aisbf-check/src/probe/batch.js';
+import { runBatch } from '../../packages/aisbf-check/src/probe/scheduler/send-batch.js';
 import { Session } from '../../packages/aisbf-check/src/probe/session.js';
 import {
   checkSending,

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
-import { ObserverWatch } from '../../packages/aisbf-check/src/probe/observer/observer-watch.js';
+import { ObserverWatch } from '../../packages/aisbf-check/src/probe/targets/local-machine/load-monitor.js';
 
 const BLOCKED_MS = 900;
 

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { OwnPauses } from '../../packages/aisbf-check/src/probe/stores/own-pauses.js';
+import { OwnPauses } from '../../packages/aisbf-check/src/probe/transports/stores/event-loop-stalls.js';
 
 test('a stretch in which this process did nothing is told once, however soon after the last look it began', async () => {
   const pauses = new OwnPauses();

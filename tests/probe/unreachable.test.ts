@@ -4,7 +4,7 @@ import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js'
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
-import { ReachLedger } from '../../packages/aisbf-check/src/probe/reach.js';
+import { ReachLedger } from '../../packages/aisbf-check/src/probe/targets/reach.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { fullServer } from './support/full-server.js';

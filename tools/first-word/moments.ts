@@ -8,8 +8,8 @@ import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-i
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import { SlowRequests, waitingOf } from '../../packages/aisbf-check/src/probe/in-flight.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
+import { SlowRequests, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** What a run knew in a quiet moment. Valid until the next one is taken. */

@@ -1,8 +1,8 @@
 import type { Release, Reply } from 'fake-aisbf/conformance';
 import { type Door, doorOf, type Node, responseOf } from 'fake-aisbf/conformance';
 import type { ErrorClass } from '../model/observation.js';
-import { classifyHttpError } from '../probe/http/classify-http.js';
-import { ProxyError } from '../probe/http/proxy-error.js';
+import { classifyHttpError } from '../probe/transports/http/classify-http.js';
+import { ProxyError } from '../probe/transports/http/proxy-error.js';
 import { oneLine } from '../report/one-line.js';
 
 type Advice = readonly [why: string, please: string];

@@ -5,7 +5,7 @@ import { proxyFor } from '../cluster-file/proxy-for.js';
 import { readConfigurationText } from '../cluster-file/read-text.js';
 import { unquoted } from '../cluster-file/typed-signs.js';
 import { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
-import { throughTunnel } from '../probe/http/connectors.js';
+import { throughTunnel } from '../probe/transports/http/connectors.js';
 import { UsageError } from './exit-codes.js';
 import type { Io } from './io.js';
 

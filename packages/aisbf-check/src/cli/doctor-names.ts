@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Cluster, ClusterNode } from '../cluster-file/cluster.js';
 import { proxyFor } from '../cluster-file/proxy-for.js';
-import { type Resolution, resolveName } from '../probe/http/resolve.js';
+import { type Resolution, resolveName } from '../probe/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
 
 /** Whoever is asked over HTTP, by what the cluster file calls it. */

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { caseId } from '../model/case-id.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { SPECS_CHECK } from '../model/spec.js';
-import { declaredContract } from '../probe/decide.js';
+import { declaredContract } from '../probe/detect-contract.js';
 import { MAX_REPEATED, planRun } from '../probe/plan.js';
 import type { ShardOf } from '../probe/shard.js';
 import { usualCostOfPlan } from '../probe/usual-cost.js';

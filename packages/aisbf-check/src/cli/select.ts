@@ -6,7 +6,7 @@ import { didYouMean } from '../cluster-file/did-you-mean.js';
 import type { Contract } from '../contracts/contract.js';
 import { contractFor } from '../contracts/registry.js';
 import { omitUndefined } from '../model/omit-undefined.js';
-import { declaredContract } from '../probe/decide.js';
+import { declaredContract } from '../probe/detect-contract.js';
 import { leavesCases } from '../probe/plan.js';
 import type { Narrowed } from '../record/scope-of-run.js';
 import { type RunChecksOptions, selectionOf } from '../run/run-checks.js';

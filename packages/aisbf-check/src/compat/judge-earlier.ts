@@ -3,7 +3,7 @@ import { afterAll, type Judging, type Responses } from '../checks/core/judging.j
 import type { ChatHarm, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
-import { phaseOf } from '../probe/phase.js';
+import { phaseOf } from '../probe/scheduler/phase.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
 const NOTHING: Seen = { get: () => undefined, all: () => [], still: true };

@@ -1,8 +1,8 @@
 import { uniqBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
-import { chatResultOf } from './chat-result.js';
-import { countsAgainstProvider, type FailedCall } from './harm.js';
-import { placesOf } from './lock-wishes.js';
+import { placesOf } from './scheduler/required-locks.js';
+import { chatResultOf } from './targets/chat-result.js';
+import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
 
 /** Returns the calls of a run that failed at a provider. A later run that is given them does not put that provider into cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {

@@ -5,11 +5,11 @@ import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { Planned } from '../record/events.js';
 import { specNameOf } from '../specs/short-forms.js';
-import type { PlannedCase } from './collect.js';
-import { contractRequests, declaredContract, judgesTokens } from './decide.js';
-import { wordsOf } from './error-codes.js';
+import { contractRequests, declaredContract, judgesTokens } from './detect-contract.js';
+import type { PlannedCase } from './scheduler/collect-probes.js';
+import { spreadIdentities } from './scheduler/spread-identities.js';
 import { placesOf, type ShardOf } from './shard.js';
-import { spreadIdentities } from './spread-identities.js';
+import { wordsOf } from './transports/error-codes.js';
 
 /** So many requests are repeated at most in a run, to tell which of several explanations is right. */
 export const MAX_REPEATED = 48;

@@ -15,19 +15,19 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
-import { runBatch } from './batch.js';
-import { Channel } from './channel.js';
-import type { PlannedCase } from './collect.js';
-import { contractRequests, type Decided, decidedEvent, declaredContract, judgesTokens, seenContract } from './decide.js';
-import { wordsOf } from './error-codes.js';
-import type { FailedCall } from './harm.js';
+import { contractRequests, type Decided, decidedEvent, declaredContract, judgesTokens, seenContract } from './detect-contract.js';
 import type { Interim, InterimReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
-import { type ChooseRepeats, repeatCases } from './repeat.js';
-import { type Onlooker, sendAll } from './send-all.js';
+import type { PlannedCase } from './scheduler/collect-probes.js';
+import { Channel } from './scheduler/recording/channel.js';
+import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
+import { type Onlooker, sendAll } from './scheduler/scheduler.js';
+import { runBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
-import { type OnWaiting, watchSilences } from './silences.js';
+import type { FailedCall } from './targets/provider-guard.js';
+import { type OnWaiting, watchSilences } from './targets/watch-waiting.js';
+import { wordsOf } from './transports/error-codes.js';
 
 export interface RunOptions {
   /** Unique prompts and row names are derived from it; left out: made up. */

@@ -3,7 +3,7 @@ import { contractOf } from '../contracts/registry.js';
 import { casesToRepeat } from '../diagnose/cases-to-repeat.js';
 import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
-import type { ChooseRepeats } from '../probe/repeat.js';
+import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';
 
 /** What probes and judges, loaded when a run begins. */
 

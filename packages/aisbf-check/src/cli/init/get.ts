@@ -4,9 +4,9 @@ import { parseJson } from '../../model/json-text.js';
 import type { ErrorClass } from '../../model/observation.js';
 import { packageInfo } from '../../model/package-info.js';
 import type { Bearer, Destination, HttpRequest } from '../../model/probe-request.js';
-import { HttpProbe } from '../../probe/http/http-probe.js';
-import { secretsOf, Tokens } from '../../probe/tokens.js';
-import { Trace } from '../../probe/trace.js';
+import { HttpProbe } from '../../probe/transports/http/http-probe.js';
+import { secretsOf, Tokens } from '../../probe/transports/tokens.js';
+import { Trace } from '../../probe/transports/trace.js';
 import { Redactor } from '../../record/redact.js';
 
 /** A response, with secrets taken out of it, or why there is none. */

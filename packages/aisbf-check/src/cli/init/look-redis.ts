@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { RedisProbe } from '../../probe/stores/redis-probe.js';
+import { RedisProbe } from '../../probe/transports/stores/redis-probe.js';
 import type { RedisSight } from './sights.js';
 
 /** Names that show a prefix: of the nodes' own keys, and of their response cache. Both are sought by SCAN, up to the file's own bound. */

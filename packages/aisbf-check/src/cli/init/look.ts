@@ -1,5 +1,5 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { resolveName } from '../../probe/http/resolve.js';
+import { resolveName } from '../../probe/transports/http/resolve.js';
 import type { Io } from '../io.js';
 import { isHttps, type TlsAnswer, type UserAnswer } from './answers.js';
 import { draftCluster } from './draft-cluster.js';

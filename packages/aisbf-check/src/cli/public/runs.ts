@@ -11,7 +11,7 @@ export { parseModel } from '../../contracts/model-grammar.js';
 export { titleForAll, titleValues } from '../../diagnose/describe/title-for-all.js';
 export { checksThatShow } from '../../diagnose/diagnose.js';
 export { locate } from '../../diagnose/locate/locate.js';
-export { notifySecrets, secretsOf } from '../../probe/tokens.js';
+export { notifySecrets, secretsOf } from '../../probe/transports/tokens.js';
 export { readStart } from '../../record/reader.js';
 export { Redactor } from '../../record/redact.js';
 export { scopeOf } from '../../record/scope-of-run.js';

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import type { FailedCall } from '../../probe/harm.js';
+import type { FailedCall } from '../../probe/targets/provider-guard.js';
 
 /** A released node forgets the failures of a provider after its cooldown. */
 const COOLDOWN_MS = 300_000;

@@ -1,5 +1,5 @@
 import { pick } from 'es-toolkit';
-import { secretsOf } from '../../probe/tokens.js';
+import { secretsOf } from '../../probe/transports/tokens.js';
 import type { RunEvent, RunRecord } from '../../record/events.js';
 import { assess } from '../assess.js';
 import { type RunChecksResult, selectionOf } from '../run-checks.js';

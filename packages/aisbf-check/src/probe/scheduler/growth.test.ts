@@ -1,0 +1,95 @@
+import { memoize } from 'es-toolkit';
+import { describe, expect, test } from 'vitest';
+import { judged } from '../../../testing/checks/judged.js';
+import { isRecorded, labOf } from '../../../testing/stored/other-sizes.js';
+import { healthy } from '../../../testing/stored/records.js';
+import { contextOf, oddities, rerun } from '../../../testing/stored/rerun.js';
+import type { Check } from '../../checks/core/check.js';
+import { judgeCase } from '../../checks/core/judge-case.js';
+import { allChecks } from '../../checks/registry.js';
+import type { Observation } from '../../model/observation.js';
+import { oncePer } from '../../model/once.js';
+import { planRun } from '../plan.js';
+import { collector } from './collect-probes.js';
+import { LiveResponses } from './recording/live-responses.js';
+
+/** Counts how often somebody looks for an answer. */
+class CountingResponses extends LiveResponses {
+  looks = 0;
+
+  override has(key: string): boolean {
+    this.looks++;
+    return super.has(key);
+  }
+
+  override get(key: string): Observation | undefined {
+    this.looks++;
+    return super.get(key);
+  }
+
+  override *all(): Iterable<Observation> {
+    for (const observation of super.all()) {
+      this.looks++;
+      yield observation;
+    }
+  }
+}
+
+/** What a check is told by so many nodes: the same to ask and to judge by, so it is run once. */
+const runsOf = oncePer((check: Check) =>
+  memoize((nodes: number) => {
+    const { cluster, edits } = labOf(nodes);
+    // How long a run observes depends on the clock, not on the number of nodes.
+    const limits = { ...healthy().started.cluster.limits, observeMs: 0 };
+    return rerun({ checks: [check], cluster: { ...cluster, limits }, edits });
+  }),
+);
+
+const counting = (observations: readonly Observation[]): CountingResponses => {
+  const responses = new CountingResponses();
+  for (const observation of observations) responses.add(observation);
+  return responses;
+};
+
+const broken = (text: string): never => {
+  throw new Error(text);
+};
+
+/** Looks that one round of asking takes, after everything was answered. */
+function looksOfSending(check: Check, nodes: number): number {
+  const { ctx, record } = runsOf(check)(nodes);
+  const { cells } = planRun([check], ctx, undefined, broken);
+  expect(cells.length).toBeGreaterThan(0);
+  const seen = counting(record.observations);
+  const open = collector({ seen, problem: broken }, cells, ({ check: own, cell }) => judgeCase(own, cell, ctx))();
+  expect(open).toEqual([]);
+  return seen.looks;
+}
+
+/** Looks that judging takes. */
+function looksOfJudging(check: Check, nodes: number): number {
+  const { ctx, record } = runsOf(check)(nodes);
+  const seen = counting(record.observations);
+  const look = seen.look();
+  const fresh = { ...ctx };
+  for (const testCase of check.cells(ctx)) judged(check, testCase, fresh, look);
+  return seen.looks;
+}
+
+/** A new check may need a declaration that this cluster lacks. */
+const checks = allChecks.filter((check) => isRecorded(check) || check.notApplicable(contextOf(healthy(), labOf(6).cluster)) === undefined);
+
+test('further nodes pass as the recorded ones do, so the work of a whole run is counted', () => {
+  expect(checks.filter(isRecorded).flatMap((check) => oddities(runsOf(check)(6)))).toEqual([]);
+});
+
+/* Every check over nodes must stay usable with hundreds of them. Twice the nodes are twice the cells, and may take twice the looks. */
+describe.each(checks.map((check) => [check.id, check] as const))('twice the nodes for %s', (_id, check) => {
+  test('take no more than twice the work to ask', () => {
+    expect(looksOfSending(check, 12)).toBeLessThanOrEqual(looksOfSending(check, 6) * 2.1);
+  });
+
+  test('take no more than twice the work to judge', () => {
+    expect(looksOfJudging(check, 12)).toBeLessThanOrEqual(looksOfJudging(check, 6) * 2.1);
+  });
+});

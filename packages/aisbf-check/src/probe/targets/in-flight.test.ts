@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { chat, get, lookedAtTwice, node } from '../../../testing/probe/requests.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { InFlight } from './in-flight.js';
+
+/** What a run may do so long after it sent the request, where earlier reads of node `a` took that long. */
+function stateAfter(request: HttpRequest, waitedMs: number, earlierMs: readonly number[] = []) {
+  let nowMs = 0;
+  const inFlight = new InFlight({ overdueAfterMs: () => 0 }, () => nowMs);
+  for (const tookMs of earlierMs) {
+    const earlier = get(node('a'), '/earlier');
+    inFlight.begin(earlier);
+    nowMs += tookMs;
+    inFlight.end(earlier);
+  }
+  inFlight.begin(request);
+  nowMs += waitedMs;
+  return { isQuiet: inFlight.isQuiet, waiting: inFlight.waiting };
+}
+
+test('a read may be disturbed once it has waited long, or if its node was slow last time', () => {
+  const read = get(node('a'), '/');
+  expect(stateAfter(read, 499).isQuiet).toBe(false);
+  expect(stateAfter(read, 500)).toEqual({ isQuiet: true, waiting: 'long' });
+  expect(stateAfter(read, 0, [300])).toEqual({ isQuiet: true, waiting: 'flowing' });
+  expect(stateAfter(read, 0, [300, 5]).isQuiet).toBe(false);
+  expect(stateAfter(get(node('b'), '/'), 0, [300]).isQuiet).toBe(false);
+});
+
+test('a chat may be disturbed only after its limit', () => {
+  const limited = lookedAtTwice(node('a'), ['alpha'], 1, 3000);
+  expect(stateAfter(limited, 2999, [300]).isQuiet).toBe(false);
+  expect(stateAfter(limited, 3000).isQuiet).toBe(true);
+  expect(stateAfter(chat(node('a'), 'direct', ['alpha']), 60_000).isQuiet).toBe(false);
+});

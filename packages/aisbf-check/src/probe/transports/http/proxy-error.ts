@@ -1,0 +1,111 @@
+import type { ProxyServer } from '../../../cluster-file/cluster.js';
+import type { ProxyTrouble } from '../../../model/observation.js';
+import { codesOf, wordsOf } from '../error-codes.js';
+
+/** What came of a way through a proxy: why it ended there, and what to do. */
+interface Refusal {
+  readonly trouble: ProxyTrouble;
+  readonly why: string;
+  readonly please: string;
+}
+
+/** The declared proxy did not let a probe through. Whoever was to be asked has no part in it: it was not reached. */
+export class ProxyError extends Error {
+  override readonly name = 'ProxyError';
+  readonly trouble: ProxyTrouble;
+
+  constructor(
+    readonly url: string,
+    target: string,
+    { trouble, why, please }: Refusal,
+    cause?: unknown,
+  ) {
+    super(`Failed to reach ${target} through the proxy ${url}: ${why}. Please ${please}.`, { cause });
+    this.trouble = trouble;
+  }
+}
+
+const GATEWAY: ReadonlySet<number> = new Set([502, 503, 504]);
+
+/** No connection to the proxy itself. */
+export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: unknown): ProxyError =>
+  new ProxyError(
+    url,
+    target,
+    {
+      trouble: 'unreachable',
+      why: `no connection to the proxy (${wordsOf(cause)})`,
+      please: 'correct the address of the proxy (proxy: in the cluster file, or --proxy), or check that it runs',
+    },
+    cause,
+  );
+
+/** It took the request for a way to the target, and gave no answer that can be used. */
+export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknown): ProxyError {
+  const isLate = codesOf(cause).includes('UND_ERR_HEADERS_TIMEOUT');
+  return new ProxyError(
+    url,
+    target,
+    {
+      trouble: isLate ? 'target-unreachable' : 'failed',
+      why: isLate ? 'it did not answer CONNECT in time' : `it did not answer CONNECT (${wordsOf(cause)})`,
+      please: isLate
+        ? "see from the proxy's machine whether that address can be reached, or name the host in noProxy"
+        : 'check that it is an HTTP proxy, and read its log',
+    },
+    cause,
+  );
+}
+
+function refusalOf(status: number, said: string, hasLogin: boolean): Refusal {
+  if (status === 407)
+    return {
+      trouble: 'credentials',
+      why: hasLogin ? `it rejects the credentials (${said})` : `it demands credentials (${said})`,
+      please: hasLogin
+        ? 'correct user and password of the proxy'
+        : `give them in its address, http://USER:\${NAME}@HOST:PORT, NAME being a variable`,
+    };
+  if (GATEWAY.has(status))
+    return {
+      trouble: 'target-unreachable',
+      why: `it could not reach it (${said})`,
+      please: "see from the proxy's machine whether that address can be reached, or name the host in noProxy",
+    };
+  if (status >= 400 && status < 500)
+    return {
+      trouble: 'denied',
+      why: `it denies access (${said})`,
+      please: 'have the proxy allow that host and port, or name the host in noProxy',
+    };
+  return { trouble: 'failed', why: `its response is unexpected (${said})`, please: 'read its log' };
+}
+
+/** The proxy's answer to CONNECT was no. */
+export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number): ProxyError =>
+  new ProxyError(url, target, refusalOf(status, `CONNECT: HTTP ${status}`, login !== undefined));
+
+/** Squid's words for what ended before anything reached the target. */
+const SQUID = /^(ERR_(?:CACHE_)?ACCESS_DENIED|ERR_CONNECT_FAIL|ERR_DNS_FAIL|ERR_CANNOT_FORWARD|ERR_SECURE_CONNECT_FAIL)\b/;
+/** The same in those of RFC 9209. */
+const PROXY_STATUS =
+  /;\s*error="?(dns_timeout|dns_error|destination_not_found|destination_unavailable|destination_ip_prohibited|destination_ip_unroutable|connection_refused|connection_timeout|connection_limit_reached|http_request_denied|tls_protocol_error|tls_certificate_error)\b/;
+
+/** What a proxy says of itself in an answer of its own; undefined: the answer is the target's, as far as anybody can tell. */
+function ownWords(status: number, headers: Readonly<Record<string, string>>): string | undefined {
+  if (status === 407) return `HTTP ${status}`;
+  if (status < 400) return undefined;
+  const word = SQUID.exec(headers['x-squid-error'] ?? '')?.[1] ?? PROXY_STATUS.exec(headers['proxy-status'] ?? '')?.[1];
+  return word === undefined ? undefined : `HTTP ${status}, ${word}`;
+}
+
+/** An answer to a forwarded request that is the proxy's own: nothing reached the target. Undefined: it is the target's. */
+export function refusedForward(
+  { url, login }: ProxyServer,
+  target: string,
+  status: number,
+  headers: Readonly<Record<string, string>>,
+): ProxyError | undefined {
+  const said = ownWords(status, headers);
+  return said === undefined ? undefined : new ProxyError(url, target, refusalOf(status, said, login !== undefined));
+}

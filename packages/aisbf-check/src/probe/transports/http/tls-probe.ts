@@ -1,0 +1,107 @@
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { checkServerIdentity, connect, type TLSSocket } from 'node:tls';
+import type { Cluster, ProxyServer } from '../../../cluster-file/cluster.js';
+import type { Outcome, TlsResponse } from '../../../model/observation.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
+import type { TlsRequest } from '../../../model/probe-request.js';
+import { UNNAMED_CERTIFICATE_ERROR } from '../error-codes.js';
+import { certificatesOf } from './certificates.js';
+import { classifyHttpError } from './classify-http.js';
+import { Deadline, Ended } from './deadline.js';
+import { sharedLookup } from './dns-cache.js';
+import { placeOf } from './http-target.js';
+import { sentServerName, serverNameOf } from './server-name.js';
+import { tlsOptions } from './tls-options.js';
+import { openTunnel } from './tunnel.js';
+
+const HTTPS_PORT = 443;
+
+/** Makes handshakes as requests make them, but looks at a bad certificate instead of hanging up on it. Nothing is sent over the connection. */
+export class TlsProbe {
+  readonly #lookup = sharedLookup();
+
+  constructor(readonly cluster: Cluster) {}
+
+  /** @throws {NeedMissing} where there is no such place */
+  async send(request: TlsRequest, signal: AbortSignal): Promise<Outcome> {
+    const outcome = await this.#handshake(request, false, signal);
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'tls' || outcome.answer.untrusted !== UNNAMED_CERTIFICATE_ERROR)
+      return outcome;
+    // Node gives OpenSSL's message only when it rejects the certificate.
+    const strict = await this.#handshake(request, true, signal);
+    return strict.kind === 'unanswered' && strict.class === 'tls'
+      ? { ...outcome, answer: { ...outcome.answer, untrusted: strict.message } }
+      : outcome;
+  }
+
+  async #handshake(request: TlsRequest, rejectUnauthorized: boolean, signal: AbortSignal): Promise<Outcome> {
+    const place = placeOf(request.to, this.cluster);
+    const serverName = serverNameOf(place);
+    try {
+      const files = place.tls === undefined ? {} : await tlsOptions(place.tls);
+      const tunnel = place.route === undefined ? undefined : await this.#tunnel(place.url, place.route.proxy, signal);
+      using deadline = new Deadline(this.cluster.limits.connectTimeoutMs, signal);
+      const sent = sentServerName(serverName);
+      const socket = connect({
+        ...(tunnel === undefined ? this.#address(place.url) : { socket: tunnel }),
+        ...omitUndefined({ servername: sent }),
+        ALPNProtocols: ['http/1.1'],
+        // The name is checked by itself: a chain that is not trusted would hide it.
+        rejectUnauthorized,
+        checkServerIdentity: () => undefined,
+        ...files,
+      });
+      // Whatever comes after the handshake is not looked at.
+      socket.on('error', () => undefined);
+      try {
+        await once(socket, 'secureConnect', { signal: deadline.signal });
+        return { kind: 'answered', answer: responseOf(socket, serverName) };
+      } finally {
+        socket.destroy();
+        tunnel?.destroy();
+      }
+    } catch (thrown) {
+      return unanswered(thrown);
+    }
+  }
+
+  #address({ hostname, port }: URL) {
+    return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: port === '' ? HTTPS_PORT : Number(port), lookup: this.#lookup };
+  }
+
+  async #tunnel(url: URL, proxy: ProxyServer, signal: AbortSignal): Promise<Socket> {
+    const { limits } = this.cluster;
+    using deadline = new Deadline(limits.requestTimeoutMs, signal);
+    return await openTunnel(proxy, url, { limits, lookup: this.#lookup, signal: deadline.signal });
+  }
+}
+
+function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
+  const own = socket.getPeerCertificate(true);
+  const wrongName = checkServerIdentity(serverName, own);
+  const untrusted: unknown = socket.authorizationError;
+  return {
+    kind: 'tls',
+    protocol: socket.getProtocol() ?? 'unknown',
+    serverName,
+    chain: certificatesOf(own),
+    ...(socket.authorized ? {} : { untrusted: untrusted instanceof Error ? untrusted.message : String(untrusted) }),
+    ...(wrongName === undefined ? {} : { wrongName: wrongName.message }),
+    // A client learns the server's signature algorithms only from its request for a certificate.
+    ...(socket.getSharedSigalgs().length > 0 ? { asksForCertificate: true } : {}),
+  };
+}
+
+/** Of an aborted wait the reason is the cause. */
+const endedBy = (thrown: unknown): Ended | undefined => {
+  if (thrown instanceof Ended) return thrown;
+  return thrown instanceof Error && thrown.cause instanceof Ended ? thrown.cause : undefined;
+};
+
+function unanswered(thrown: unknown): Outcome {
+  const ended = endedBy(thrown);
+  if (ended === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
+  if (ended.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: ended.message };
+  return { kind: 'unanswered', class: 'connect-timeout', message: 'the handshake timed out' };
+}

@@ -1,0 +1,72 @@
+import { omit } from 'es-toolkit';
+import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
+import { plainTimeouts } from '../../cluster-file/timeouts.js';
+import type { LimitResponse } from '../../contracts/client-limits.js';
+import type { Admission, SideProbe } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { Session } from '../session.js';
+import type { Tried } from './http/http-probe.js';
+import { outcomeOfThrown } from './safe-outcome.js';
+
+interface Sending extends Tried {
+  readonly sideProbe: SideProbe | undefined;
+}
+
+/** The sending of a request that counts. */
+interface LastSending extends Sending {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly admission: Admission | undefined;
+}
+
+async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Sending> {
+  const { context, slowChats } = session;
+  const sentMs = session.now();
+  const timeouts = context === undefined ? plainTimeouts(session.cluster.limits) : timeoutsOf(context, request);
+  const hasOwnTimeout = request.step?.timeoutMs !== undefined;
+  const headersTimeoutMs = hasOwnTimeout ? undefined : session.patience.headersTimeoutMs(request);
+  // A target that has timed out before gets a shorter wait, which an extension would undo.
+  const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
+  const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
+  session.inFlight.begin(request);
+  let tried: Tried;
+  try {
+    const anyway = !session.signal.aborted && session.uninterruptible.has(request.key);
+    tried = await session.http.send(request, traceparent, { timeouts, headersTimeoutMs, extension, userAgent, anyway });
+  } catch (error) {
+    tried = { outcome: outcomeOfThrown(error) };
+  }
+  session.inFlight.end(request);
+  return { outcome: tried.outcome, thrown: tried.thrown, sideProbe: endChat?.(tried.outcome.kind === 'answered') };
+}
+
+function admissionOf(userAgent: string | undefined, limits: readonly LimitResponse[]): Admission | undefined {
+  const [limit] = limits;
+  if (limit === undefined) return userAgent === undefined ? undefined : { userAgent };
+  return { limited: { status: limit.status, by: limit.by, times: limits.length }, ...omitUndefined({ userAgent }) };
+}
+
+/**
+ * Sends a request, and sends it again where it was refused for what only this client does: its User-Agent, or its pace.
+ *
+ * @param maxWaitMs how long it may wait for a rate limit
+ */
+export async function sendAdmitted(session: Session, request: HttpRequest, traceparent: string, maxWaitMs: number): Promise<LastSending> {
+  const { rateLimits, userAgents } = session;
+  const latestMs = session.now() + maxWaitMs;
+  const limits: LimitResponse[] = [];
+  for (;;) {
+    const isLast = rateLimits.slows(request) && !(await rateLimits.turn(request, latestMs));
+    const [fromMs, userAgent] = [session.now(), userAgents.of(request)];
+    const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
+    const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
+    const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
+    const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
+    const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);
+    const isAgain = limit !== undefined || (isSuspect && (await userAgents.tryApplication(request)));
+    // A refused chat was no completion.
+    if (!isAgain || session.signal.aborted || session.budget.take(omit(request, ['chat'])) !== undefined) return last;
+    if (limit !== undefined) limits.push(limit);
+  }
+}

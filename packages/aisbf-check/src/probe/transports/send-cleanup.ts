@@ -1,0 +1,21 @@
+import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
+import type { Outcome } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { Session } from '../session.js';
+import { safeOutcome } from './safe-outcome.js';
+
+/** Sends and records a request that cleans up. Neither the budget nor an interruption may prevent that. */
+export async function sendAnyway(session: Session, request: HttpRequest): Promise<Outcome> {
+  const { outcome, fromMs, traceparent } = await trySending(session, request);
+  return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
+}
+
+/** Sends such a request without recording it. */
+export async function trySending(session: Session, request: HttpRequest) {
+  const fromMs = session.now();
+  const traceparent = session.trace.next();
+  const timeouts = session.context && { timeouts: timeoutsOf(session.context, request) };
+  const how = { anyway: true, userAgent: session.userAgents.of(request), ...timeouts };
+  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, how)).outcome);
+  return { outcome, fromMs, traceparent };
+}

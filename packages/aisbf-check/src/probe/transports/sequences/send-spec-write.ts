@@ -1,0 +1,35 @@
+import type { Outcome } from '../../../model/observation.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+import { matchesStatus } from '../../../model/status-pattern.js';
+import type { StepOptions } from '../../../model/step-options.js';
+import { forbiddenEffect } from '../../scheduler/permissions.js';
+import type { Session } from '../../session.js';
+import { trySending } from '../send-cleanup.js';
+import { sendHttp } from '../send-http.js';
+import { CONNECTION_LOST, describeFailure } from './teardown.js';
+
+type Cleanup = NonNullable<StepOptions['cleanup']>;
+
+/** Whether a request is a step that changes the cluster or cleans up after one. */
+export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
+  step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
+
+const isGone = (outcome: Outcome, { acceptedStatuses }: Cleanup): boolean =>
+  outcome.kind === 'answered' && outcome.answer.kind === 'http' && matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
+
+async function sendCleanup(session: Session, request: HttpRequest, cleanup: Cleanup): Promise<void> {
+  const first = await trySending(session, request);
+  const isConnectionLost = first.outcome.kind === 'unanswered' && CONNECTION_LOST.has(first.outcome.class);
+  const { outcome, fromMs, traceparent } = isConnectionLost ? await trySending(session, request) : first;
+  const failure = isGone(outcome, cleanup) ? undefined : { why: describeFailure(outcome), removal: `${request.method} ${request.path}` };
+  if (cleanup.removes !== undefined) session.specWrites.cleanedUp(cleanup.removes, failure);
+  session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });
+}
+
+/** Sends and records such a step. An interruption does not abort it: the node could store a write after its cleanup. */
+export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {
+  const { cleanup, writes = [] } = request.step ?? {};
+  if (cleanup !== undefined && forbiddenEffect(request, session.cluster.allow) === undefined) return sendCleanup(session, request, cleanup);
+  session.uninterruptible.add(request.key);
+  await session.specWrites.write(writes, async () => (await sendHttp(session, request)).outcome);
+}

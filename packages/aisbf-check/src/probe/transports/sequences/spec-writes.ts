@@ -1,0 +1,43 @@
+import type { Outcome } from '../../../model/observation.js';
+import type { TestData, TestDataEvent } from '../../../model/test-data.js';
+import { mayHaveWritten } from './teardown.js';
+
+const keyOf = ({ what, removal }: TestData): string => `${what}\n${removal}`;
+
+/** Tracks what specs have written and not yet cleaned up, so that the run can print whatever stays behind. */
+export class SpecWrites {
+  readonly #written = new Map<string, TestData>();
+  #writesInFlight = 0;
+
+  constructor(readonly report: (event: TestDataEvent) => void) {}
+
+  get needsCleanup(): boolean {
+    return this.#written.size > 0 || this.#writesInFlight > 0;
+  }
+
+  /** Reports the data before it is sent, because the process may be killed while it waits for the response. */
+  async write(data: readonly TestData[], send: () => Promise<Outcome>): Promise<void> {
+    for (const item of data) this.report({ ...item, state: 'written' });
+    this.#writesInFlight++;
+    const outcome = await send();
+    this.#writesInFlight--;
+    // A dashboard confirms a form with a redirect.
+    const isRedirect = outcome.kind === 'answered' && outcome.answer.kind === 'http' && [302, 303].includes(outcome.answer.status);
+    for (const item of data) {
+      if (isRedirect || mayHaveWritten(outcome)) this.#written.set(keyOf(item), item);
+      else if (!this.#written.has(keyOf(item))) this.report({ ...item, state: 'removed' });
+    }
+  }
+
+  /** @param failure why the cleanup step failed, and the request to repeat by hand; it is undefined if the step succeeded */
+  cleanedUp(data: TestData, failure: { readonly why: string; readonly removal: string } | undefined): void {
+    if (!this.#written.delete(keyOf(data))) return;
+    this.report({ ...data, state: 'removed' });
+    if (failure !== undefined) this.report({ ...data, ...failure, state: 'left' });
+  }
+
+  reportLeftovers(): void {
+    for (const data of this.#written.values()) this.report({ ...data, state: 'left', why: 'its cleanup step could not be sent' });
+    this.#written.clear();
+  }
+}

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { WaitingTables } from './locked-tables.js';
+
+const JOINED = 'SELECT 1 FROM tokens t JOIN users u ON u.id = t.user_id';
+
+it('what waited for a lock is not sent again, nor what needs the same tables and more', () => {
+  const waiting = new WaitingTables();
+  waiting.waited(JOINED, new Error('Lock wait timeout exceeded'));
+  expect(() => waiting.check(JOINED)).toThrow('known to be locked, not tried again: Lock wait timeout exceeded');
+  expect(() => waiting.check('INSERT INTO tokens SELECT id FROM users')).toThrow('known to be locked');
+  // Either table alone may be free.
+  expect(() => waiting.check('SELECT 1 FROM users LIMIT 0')).not.toThrow();
+});
+
+it('locked rows keep writers waiting only, and clean-up is tried all the same', () => {
+  const waiting = new WaitingTables();
+  waiting.waited('UPDATE tokens SET active = 0', new Error('Lock wait timeout exceeded'));
+  expect(() => waiting.check('SELECT 1 FROM tokens')).not.toThrow();
+  expect(() => waiting.check('UPDATE tokens SET active = 1')).toThrow('known to be locked');
+  expect(() => waiting.check('DELETE FROM tokens WHERE id = 1')).not.toThrow();
+});

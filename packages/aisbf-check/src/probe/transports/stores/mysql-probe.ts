@@ -1,0 +1,70 @@
+import type { Cluster } from '../../../cluster-file/cluster.js';
+import type { Outcome, Row } from '../../../model/observation.js';
+import type { SqlRequest } from '../../../model/probe-request.js';
+import { NeedMissing, type Tokens } from '../tokens.js';
+import { WaitingTables } from './locked-tables.js';
+import { MysqlAccount } from './mysql-account.js';
+import { storeUnanswered } from './store-outcome.js';
+import { StoreReach } from './store-reachability.js';
+
+function cellValue(value: unknown): string | number | null {
+  if (value === null || value === undefined) return null;
+  if (typeof value === 'string') return value;
+  if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
+  if (typeof value === 'boolean') return value ? 1 : 0;
+  if (typeof value === 'bigint') return String(value);
+  if (value instanceof Date) return Number.isNaN(value.getTime()) ? null : value.toISOString();
+  if (Buffer.isBuffer(value)) return value.toString('utf8');
+  return JSON.stringify(value);
+}
+
+/** A row as a record can hold it: strings, numbers and nulls; what is larger than a double, and dates, as text. */
+function sqlRow(raw: object): Row {
+  return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, cellValue(value)]));
+}
+
+type AccountName = SqlRequest['account'];
+const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nodesAccount' } as const;
+
+/** Asks the declared database. Only the `write` account can write, and the runner lets it do so within brackets only. */
+export class MysqlProbe {
+  readonly #accounts = new Map<AccountName, MysqlAccount>();
+  /** Of the server, so all accounts share it. */
+  readonly #reach = new StoreReach();
+  readonly #waiting = new WaitingTables();
+
+  constructor(
+    readonly cluster: Cluster,
+    readonly tokens: Tokens,
+  ) {}
+
+  /** @throws {NeedMissing} where the account is not declared */
+  async send(request: SqlRequest): Promise<Outcome> {
+    const account = this.#account(request.account);
+    const values = request.params.map((value) => this.tokens.sqlValue(value));
+    try {
+      const { result, ...times } = await account.query(request.sql, values, request.fresh);
+      if (!Array.isArray(result)) return { kind: 'answered', answer: { kind: 'sql', rows: [], affected: result.affectedRows, ...times } };
+      const rows = result.map((row: object) => sqlRow(row));
+      return { kind: 'answered', answer: { kind: 'sql', rows, ...times } };
+    } catch (thrown) {
+      return storeUnanswered(thrown, SETTINGS[request.account]);
+    }
+  }
+
+  close(): void {
+    for (const account of this.#accounts.values()) account.close();
+  }
+
+  #account(name: AccountName): MysqlAccount {
+    const known = this.#accounts.get(name);
+    if (known) return known;
+    const { mysql, limits } = this.cluster;
+    const urls = { read: mysql?.url, write: mysql?.writeUrl, nodes: mysql?.nodesAccount };
+    const url = urls[name];
+    if (!url) throw new NeedMissing(`${SETTINGS[name]} is not declared`);
+    const made = new MysqlAccount(url, name !== 'write', limits.storeTimeoutMs, this.#reach, this.#waiting, mysql?.tls);
+    this.#accounts.set(name, made);
+    return made;
+  }
+}

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { saidIn } from './redis-info.js';
+
+test('of INFO only what explains lost keys and refused writes is kept; flushes of both kinds are added up', () => {
+  const info = [
+    '# Server',
+    'run_id:abc',
+    'config_file:/etc/redis.conf',
+    'role:slave',
+    'master_host:fd00::1',
+    'cmdstat_flushall:calls=2,usec=1',
+    'cmdstat_flushdb:calls=3,usec=1',
+  ];
+  expect(saidIn(info.join('\r\n'))).toEqual({ run_id: 'abc', role: 'slave', master_host: 'fd00::1', flushes: '5' });
+});

@@ -1,0 +1,188 @@
+import { addAbortListener } from 'node:events';
+import type { Redis } from 'ioredis';
+import type { Cluster, Tls } from '../../../cluster-file/cluster.js';
+import type { Outcome, RedisResponse } from '../../../model/observation.js';
+import type { RedisRequest } from '../../../model/probe-request.js';
+import type { Secret } from '../../../model/secret.js';
+import type { TestDataEvent, TestDataState } from '../../../model/test-data.js';
+import { TLS_ONLY } from '../../../model/tls-only.js';
+import { withheld } from '../../scheduler/permissions.js';
+import { NeedMissing } from '../tokens.js';
+import { countByPrefix } from './count-prefixes.js';
+import { CANARY_SECONDS, RedisWatch } from './redis-watch.js';
+import { sweep } from './scan-keys.js';
+import { classifyStoreError, hungUp, storeUnanswered, TlsMismatch } from './store-outcome.js';
+import { StoreReach } from './store-reachability.js';
+import { addressOf, redisTls } from './store-tls.js';
+import { speaksPlainRedis, speaksTls } from './tls-or-plain.js';
+import { within } from './with-timeout.js';
+
+/** Names of keys that one scan hands on at most. */
+const MAX_NAMES = 1000;
+const REDIS_PORT = 6379;
+
+/** What one command on the shared connection answers, or several of a kind. */
+type Look = Exclude<RedisRequest['op'], { readonly name: 'watch' | 'watched' }>;
+
+const answered = (answer: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...answer } });
+
+/** Asks the declared Redis for names and lives of keys, never for values. */
+export class RedisProbe {
+  #client: Promise<Redis> | undefined;
+  readonly #reach = new StoreReach();
+  #isOther: Promise<boolean> | undefined;
+  #watch: RedisWatch | undefined;
+
+  constructor(
+    readonly cluster: Cluster,
+    readonly signal: AbortSignal = new AbortController().signal,
+    readonly onTestData: (event: TestDataEvent) => void = () => undefined,
+  ) {}
+
+  /** @throws {NeedMissing} where no Redis is declared */
+  async send({ op }: RedisRequest): Promise<Outcome> {
+    const url = this.cluster.redis?.url;
+    if (!url) throw new NeedMissing('redis is not declared');
+    try {
+      this.#reach.check();
+      if (op.name === 'watch') return answered(await this.#watched(url, op.canariesUnder ?? []));
+      if (op.name === 'watched')
+        return answered(this.#watch === undefined ? {} : { watch: await this.#watch.seen(op.afterMs, this.signal) });
+      return answered(await this.#read(url, op));
+    } catch (thrown) {
+      if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
+      return storeUnanswered((await this.#mismatch(url, thrown)) ?? thrown, 'redis.url');
+    }
+  }
+
+  async close(): Promise<void> {
+    const failure = await this.#watch?.close();
+    this.#reportCanaries(failure === undefined ? { state: 'removed' } : { state: 'left', why: failure });
+    const client = await this.#client?.catch(() => undefined);
+    client?.disconnect();
+  }
+
+  async #watched(url: Secret, canariesUnder: readonly string[]): Promise<Omit<RedisResponse, 'kind'>> {
+    if (this.#watch === undefined) {
+      const watch = new RedisWatch(() => this.#connect(url, () => {}), this.cluster.limits.storeTimeoutMs);
+      this.#watch = watch;
+      // A Redis that hangs must not hold a run that has ended.
+      using _ending = addAbortListener(this.signal, () => void watch.close());
+      try {
+        await watch.start();
+      } catch (error) {
+        this.#watch = undefined;
+        await watch.close();
+        throw error;
+      }
+    }
+    this.#watch.keepCanaries(canariesUnder);
+    this.#reportCanaries({ state: 'written' });
+    return {};
+  }
+
+  #reportCanaries(state: TestDataState): void {
+    const keys = this.#watch?.canaryKeys ?? [];
+    if (keys.length === 0) return;
+    const what = `canary keys in Redis of cluster ${this.cluster.name}, which expire within ${CANARY_SECONDS / 60} minutes`;
+    this.onTestData({ what, removal: `DEL ${keys.map((key) => JSON.stringify(key)).join(' ')}`, ...state });
+  }
+
+  /** Servers and proxies close idle connections, sometimes while a command is being sent. It only reads, so it is sent again on a new connection. */
+  async #read(url: Secret, op: Look): Promise<Omit<RedisResponse, 'kind'>> {
+    const isNew = this.#client === undefined;
+    const client = await this.#connected(url);
+    try {
+      return await this.#answer(client, op);
+    } catch (error) {
+      if (isNew || client.status !== 'end') throw error;
+      return await this.#answer(await this.#connected(url), op);
+    }
+  }
+
+  async #answer(client: Redis, op: Look): Promise<Omit<RedisResponse, 'kind'>> {
+    if (op.name === 'ttl') return { ttl: await client.ttl(op.key) };
+    if (op.name === 'idle') {
+      const idleSeconds = await client.object('IDLETIME', op.key);
+      return typeof idleSeconds === 'number' ? { idleSeconds } : {};
+    }
+    if (op.name === 'time') {
+      const [seconds, micros] = await client.time();
+      return { timeMs: Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) };
+    }
+    const { maxScannedKeys, storeTimeoutMs } = this.cluster.limits;
+    const swept = sweep(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
+    const { keys, truncated } = await within(4 * storeTimeoutMs, swept, 'the sweep over the keys');
+    if (op.name === 'count-by-prefix') {
+      const like = op.like === undefined ? undefined : new RegExp(op.like);
+      return { ...countByPrefix(keys, op.prefixes, like), truncated };
+    }
+    const names = [...keys].sort();
+    return { keys: names.slice(0, MAX_NAMES), truncated: truncated || names.length > MAX_NAMES };
+  }
+
+  /** Why it may be that one side wants TLS and the other does not; looked at once. */
+  async #mismatch(url: Secret, thrown: unknown): Promise<Error | undefined> {
+    const to = addressOf(url.reveal(), REDIS_PORT);
+    const { storeTimeoutMs } = this.cluster.limits;
+    const isTls = this.#tlsOf(url) !== undefined;
+    if (isTls ? classifyStoreError(thrown) !== 'store-timeout' : !hungUp(thrown)) return undefined;
+    this.#isOther ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
+    if (!(await this.#isOther)) return undefined;
+    return isTls ? new TlsMismatch('the server does not use TLS at this port', thrown) : new TlsMismatch(TLS_ONLY, thrown);
+  }
+
+  /** `rediss://` alone trusts the authorities of the system. */
+  #tlsOf(url: Secret): Tls | undefined {
+    return this.cluster.redis?.tls ?? (url.reveal().startsWith('rediss:') ? {} : undefined);
+  }
+
+  #connected(url: Secret): Promise<Redis> {
+    if (this.#client) return this.#client;
+    const connecting = this.#connect(url, () => {
+      if (this.#client === connecting) this.#client = undefined;
+    });
+    this.#client = connecting;
+    return connecting;
+  }
+
+  async #connect(url: Secret, forget: () => void): Promise<Redis> {
+    const { storeTimeoutMs } = this.cluster.limits;
+    const { Redis } = await import('ioredis');
+    const tls = this.#tlsOf(url);
+    const client = new Redis(url.reveal(), {
+      ...(tls === undefined ? {} : { tls: await redisTls(tls, addressOf(url.reveal(), REDIS_PORT)) }),
+      lazyConnect: true,
+      connectTimeout: storeTimeoutMs,
+      commandTimeout: storeTimeoutMs,
+      // A Redis that hangs does not close its side, and ioredis would wait two seconds for that.
+      disconnectTimeout: 100,
+      enableReadyCheck: false,
+      // Neither HELLO nor CLIENT: an account for this tool needs no right that no check uses.
+      protocol: 2,
+      disableClientInfo: true,
+      maxRetriesPerRequest: 0,
+      // One try: whether it answers is what we want to know.
+      retryStrategy: () => null,
+      reconnectOnError: () => false,
+    });
+    let said: Error | undefined;
+    client.on('error', (error: Error) => {
+      said = error;
+    });
+    client.on('end', forget);
+    try {
+      await within(storeTimeoutMs + 500, client.connect(), 'the connection to Redis', () => client.disconnect());
+      // A failed SELECT is only told: what is read after it would be of another database.
+      if (said !== undefined) throw said;
+      this.#reach.reached();
+      return client;
+    } catch (error) {
+      client.disconnect();
+      forget();
+      // connect() says only that it is closed; the event before it said why.
+      this.#reach.failed(said ?? error);
+      throw said ?? error;
+    }
+  }
+}
