@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { addressLines } from '../../packages/aisbf-check/src/cli/address-lines.js';
-import { runCommand } from '../../packages/aisbf-check/src/cli/run-command.js';
+import { addressLines } from '../../packages/aisbf-check/src/cli/cluster-run/address-lines.js';
+import { runCommand } from '../../packages/aisbf-check/src/cli/cluster-run/run-command.js';
 import { loadCluster } from '../../packages/aisbf-check/src/cluster-file/load.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from './tiny-node.js';

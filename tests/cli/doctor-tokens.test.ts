@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { authenticationComplaints, tokenComplaint } from '../../packages/aisbf-check/src/cli/doctor-tokens.js';
+import { authenticationComplaints, tokenComplaint } from '../../packages/aisbf-check/src/cli/doctor/tokens.js';
 import type { JudgedCase } from '../../packages/aisbf-check/src/judge/run-view.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';

@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { UsageError } from '../../packages/aisbf-check/src/cli/exit-codes.js';
 import { listPages } from '../../packages/aisbf-check/src/cli/explain/list-pages.js';
 import { allPages } from '../../packages/aisbf-check/src/cli/explain/pages.js';
 import { answer } from '../../packages/aisbf-check/src/cli/explain/run.js';
 import { symptomRows } from '../../packages/aisbf-check/src/cli/explain/symptom-pages.js';
+import { UsageError } from '../../packages/aisbf-check/src/cli/process/exit-codes.js';
 import { catalogue } from '../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { aWorkspace } from './command-line.js';
 

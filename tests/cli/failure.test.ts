@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failureOf } from '../../packages/aisbf-check/src/cli/failure.js';
+import { failureOf } from '../../packages/aisbf-check/src/cli/process/failure.js';
 
 test('a package that is left to the user to install: the one command that does it', async () => {
   const missing: string = 'package-that-is-nowhere';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { watchOutput } from '../../packages/aisbf-check/src/cli/lost-output.js';
+import { watchOutput } from '../../packages/aisbf-check/src/cli/process/watch-output.js';
 
 const tool = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
 

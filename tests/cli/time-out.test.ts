@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defaultTimeoutMs, parseDuration } from '../../packages/aisbf-check/src/cli/time-out.js';
+import { defaultTimeoutMs, parseDuration } from '../../packages/aisbf-check/src/cli/options/timeout.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { defineFault as defineLabFault, startLab as startLabItself } from 'aisbf-check-lab';
-import { NotInstalled, resolveFrom } from '../cli/not-installed.js';
+import { NotInstalled, resolveFrom } from '../cli/registry/not-installed.js';
 import { packageInfo } from '../model/package-info.js';
 
 interface LabPackage {

@@ -4,7 +4,7 @@ import type { Check } from '../../checks/core/check.js';
 import type { Finding } from '../../model/finding.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';
-import type { Io } from '../io.js';
+import type { Io } from '../process/io.js';
 import { lastGreenBefore } from './last-green.js';
 import { RECORDS_FOLDER } from './stored-runs.js';
 

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import { outputFormats } from '../report-options.js';
+import { outputFormats } from '../options/report-options.js';
 
 /** Lists of words that are looked up only where they are asked for. */
 export interface WordSources {

@@ -1,7 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import { styleOf } from '../../report/style.js';
-import { UsageError } from '../exit-codes.js';
-import { type Io, reportStyle } from '../io.js';
+import { UsageError } from '../process/exit-codes.js';
+import { type Io, reportStyle } from '../process/io.js';
 import { forTerminal } from './for-terminal.js';
 import { hitLines, listPages } from './list-pages.js';
 import type { Page } from './page.js';

@@ -1,10 +1,10 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import type { Asking } from './asking.js';
+import type { BalancerSight, NodeSight } from './discovery/observations.js';
 import { isSettled, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { balancerProblem, count, upstreamLines } from './says.js';
-import type { BalancerSight, NodeSight } from './sights.js';
-import { headerProblem, urlProblem } from './valid.js';
+import { headerProblem, urlProblem } from './validators.js';
 
 export interface BalancerPart {
   /** The header that was chosen, with the node behind each of its values. */

@@ -1,9 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Asking } from './asking.js';
+import type { NodeSight } from './discovery/observations.js';
 import { type WrittenNode, writtenNodes } from './node-words.js';
 import { count, nodeLine } from './says.js';
-import type { NodeSight } from './sights.js';
-import { nodesProblem } from './valid.js';
+import { nodesProblem } from './validators.js';
 
 export interface NodesPart {
   readonly written: readonly WrittenNode[];

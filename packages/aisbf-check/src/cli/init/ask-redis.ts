@@ -2,7 +2,7 @@ import type { InitAnswers } from './answers.js';
 import { type Asking, askForVariable } from './asking.js';
 import { proposePrefixes } from './propose-prefixes.js';
 import { count } from './says.js';
-import { prefixProblem } from './valid.js';
+import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;
 const OTHER = '?';

@@ -1,9 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
 import { type Asking, askForVariable } from './asking.js';
+import type { NodeSight, UserSight } from './discovery/observations.js';
 import { proposeRole } from './propose-role.js';
 import { tokenLine } from './says.js';
-import type { NodeSight, UserSight } from './sights.js';
 
 export interface UserPart {
   readonly answer?: UserAnswer;

@@ -1,7 +1,7 @@
 import type { InitAnswers } from './answers.js';
 import type { Dialog } from './dialog.js';
-import type { Look } from './look.js';
-import { variableProblem } from './valid.js';
+import type { Look } from './discovery/discover-cluster.js';
+import { variableProblem } from './validators.js';
 
 /** What every question has at hand. */
 export interface Asking {

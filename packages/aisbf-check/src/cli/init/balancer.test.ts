@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Get, Got } from './get.js';
-import { lookAtBalancer } from './look-public.js';
+import type { Get, Got } from './discovery/http-get.js';
+import type { NodeSight } from './discovery/observations.js';
+import { lookAtBalancer } from './discovery/public-endpoints.js';
 import { isSettled, proposeUpstream } from './propose-upstream.js';
-import type { NodeSight } from './sights.js';
 
 const got = (status: number, headers: Readonly<Record<string, string>>): Got => ({
   ok: true,

@@ -3,7 +3,7 @@ import { parseCluster } from '../../cluster-file/load.js';
 import { ClusterFileError } from '../../cluster-file/problem.js';
 import { PROXY_VARIABLES } from '../../cluster-file/proxy-setting.js';
 import { readTokenText } from '../../cluster-file/read-text.js';
-import type { Io } from '../io.js';
+import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 

@@ -1,5 +1,5 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { UsageError } from '../exit-codes.js';
+import { UsageError } from '../process/exit-codes.js';
 import { type InitAnswers, wordsIn } from './answers.js';
 import { nodesIn } from './node-words.js';
 

@@ -1,9 +1,9 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
-import { UsageError } from '../exit-codes.js';
-import type { Io } from '../io.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
 import { type UserAnswer, wordsIn } from './answers.js';
-import type { Given } from './from-look.js';
-import { modelsProblem, nodesProblem, urlProblem, variableProblem } from './valid.js';
+import type { Given } from './from-discovery.js';
+import { modelsProblem, nodesProblem, urlProblem, variableProblem } from './validators.js';
 
 /** Options of `init --from` as commander reads them. */
 export interface FromOptions {

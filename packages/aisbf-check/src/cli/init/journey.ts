@@ -6,13 +6,13 @@ import { askForNodes } from './ask-nodes.js';
 import { askForRedis } from './ask-redis.js';
 import { askForUser, type UserPart } from './ask-user.js';
 import { type Asking, askForVariable } from './asking.js';
+import type { NodeSight, TokenSight } from './discovery/observations.js';
 import type { WrittenNode } from './node-words.js';
 import { proposeIds } from './propose-ids.js';
 import { isCallable, mayBeCallable, proposeRoutes, type RouteProposal, routesToWrite } from './propose-routes.js';
 import { calledByBalancer, upstreamValue } from './propose-upstream.js';
 import { count, tokenLine } from './says.js';
-import type { NodeSight, TokenSight } from './sights.js';
-import { idsProblem, modelsProblem } from './valid.js';
+import { idsProblem, modelsProblem } from './validators.js';
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== '');
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import type { BalancerSight, NodeSight } from './discovery/observations.js';
 import { proposeIds } from './propose-ids.js';
 import { onePrefix, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { proposeRoutes, routesToWrite } from './propose-routes.js';
 import { isSettled, proposeUpstream, upstreamValue } from './propose-upstream.js';
-import type { BalancerSight, NodeSight } from './sights.js';
-import { idsProblem, modelsProblem, nodesProblem, prefixProblem, urlProblem, variableProblem } from './valid.js';
+import { idsProblem, modelsProblem, nodesProblem, prefixProblem, urlProblem, variableProblem } from './validators.js';
 
 const node = (url: string, more: Partial<NodeSight> = {}): NodeSight => ({
   url,

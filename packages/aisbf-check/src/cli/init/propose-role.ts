@@ -1,4 +1,4 @@
-import type { NodeSight, UserSight } from './sights.js';
+import type { NodeSight, UserSight } from './discovery/observations.js';
 
 /** The role that a node admits: it shows what is global to the role admin only, so a node that has nothing global shows nothing. */
 export function proposeRole({ problem, role }: UserSight, node: NodeSight | undefined): UserSight['role'] {

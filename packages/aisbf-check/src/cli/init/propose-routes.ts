@@ -1,5 +1,5 @@
 import type { UserAnswer } from './answers.js';
-import type { NodeSight, TokenSight, UserSight } from './sights.js';
+import type { NodeSight, TokenSight, UserSight } from './discovery/observations.js';
 
 /** A model that apps may call. */
 export interface RouteProposal {

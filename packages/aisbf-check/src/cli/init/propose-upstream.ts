@@ -1,4 +1,4 @@
-import type { BalancerSight, NodeSight } from './sights.js';
+import type { BalancerSight, NodeSight } from './discovery/observations.js';
 
 /** A response header of the balancer that may name the node. */
 export interface UpstreamProposal {

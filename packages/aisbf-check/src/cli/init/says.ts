@@ -1,5 +1,5 @@
+import type { BalancerSight, NodeSight, TokenSight } from './discovery/observations.js';
 import type { UpstreamProposal } from './propose-upstream.js';
-import type { BalancerSight, NodeSight, TokenSight } from './sights.js';
 
 /** `1 node`, `3 nodes`. */
 export const count = (number: number, one: string): string => `${number} ${one}${number === 1 ? '' : 's'}`;

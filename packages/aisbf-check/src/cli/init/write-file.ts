@@ -3,13 +3,13 @@ import { access, constants, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { runnable } from '../../model/runnable.js';
-import { UsageError } from '../exit-codes.js';
-import type { Io } from '../io.js';
-import { shortPath } from '../short-path.js';
+import { shortPath } from '../output/short-path.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 import { clusterOf } from './draft-cluster.js';
-import { earlierAnswers } from './earlier.js';
+import { earlierAnswers } from './previous-answers.js';
 import { schemaFrom } from './schema-path.js';
 import { specsFolderFor, writeFirstSpec } from './write-specs.js';
 

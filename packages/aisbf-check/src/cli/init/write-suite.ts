@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { messageOf } from '../../record/record-error.js';
-import { UsageError } from '../exit-codes.js';
-import type { Io } from '../io.js';
-import { shortPath } from '../short-path.js';
+import { shortPath } from '../output/short-path.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
 
 const CONFIG = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>

@@ -13,13 +13,8 @@ export { readableCaseId } from '../../report/specs/readable-id.js';
 export { type Style, styleOf, takesColor } from '../../report/style.js';
 export { terminalText } from '../../report/terminal-text.js';
 export { plural } from '../../report/words.js';
-export type { CommandKit, CommandPackage } from '../command-kit.js';
-export type { Complaint } from '../complaint.js';
-export { UsageError } from '../exit-codes.js';
-export { type Interrupt, onInterrupt } from '../interrupt.js';
-export type { Io } from '../io.js';
-export { NotInstalled } from '../not-installed.js';
-export { proxyOption } from '../proxy-option.js';
+export type { Complaint } from '../doctor/complaint.js';
+export { proxyOption } from '../options/proxy-option.js';
 export {
   allowances,
   list,
@@ -28,7 +23,12 @@ export {
   type SelectionOptions,
   withRunOptions,
   withSelectionOptions,
-} from '../run-options.js';
-export { shortPath } from '../short-path.js';
-export { parseDuration } from '../time-out.js';
-export { checkWritable } from '../writable.js';
+} from '../options/run-options.js';
+export { parseDuration } from '../options/timeout.js';
+export { shortPath } from '../output/short-path.js';
+export { checkWritable } from '../output/writable.js';
+export { UsageError } from '../process/exit-codes.js';
+export { type Interrupt, onInterrupt } from '../process/interrupt.js';
+export type { Io } from '../process/io.js';
+export type { CommandKit, CommandPackage } from '../registry/command-kit.js';
+export { NotInstalled } from '../registry/not-installed.js';

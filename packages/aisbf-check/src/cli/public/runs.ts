@@ -35,11 +35,11 @@ export {
 } from '../../report/outbound/index.js';
 export { plainTable } from '../../report/plain-table.js';
 export { wrap } from '../../report/wrap.js';
-export { checksHere } from '../checks-here.js';
-export { clusterHere } from '../cluster-here.js';
+export { plannedTimeout } from '../cluster-run/run-command.js';
+export { narrowedBy, select } from '../cluster-run/select.js';
 export { compareRuns } from '../compare/compare-runs.js';
-export { diagnose } from '../diagnose.js';
+export { diagnose } from '../diagnose/command.js';
 export { mapTexts } from '../export/map-texts.js';
-export { readNamedRecord } from '../named-record.js';
-export { plannedTimeout } from '../run-command.js';
-export { narrowedBy, select } from '../select.js';
+export { checksHere } from '../inputs/local-checks.js';
+export { clusterHere } from '../inputs/local-cluster.js';
+export { readNamedRecord } from '../inputs/named-record.js';

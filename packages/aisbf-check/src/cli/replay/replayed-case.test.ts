@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
-import { replayText } from '../replay-run.js';
 import { replayedCase } from './replayed-case.js';
+import { replayText } from './run.js';
 
 const cell = { check: 'shared-cache', node: 'n3', part: 'write' };
 const judged = (result: Pick<TestResult, 'status' | 'code' | 'reason'>): JudgedCase => ({

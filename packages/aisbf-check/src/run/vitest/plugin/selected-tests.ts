@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { groupBy, uniq } from 'es-toolkit';
-import { possibleContracts } from '../../../cli/select.js';
+import { possibleContracts } from '../../../cli/cluster-run/select.js';
 import { groupedBy } from '../../../judge/result-queries.js';
 import { type CaseId, caseId } from '../../../model/case-id.js';
 import { type SourceLocation, SPECS_CHECK, type Spec } from '../../../model/spec.js';

@@ -1,6 +1,6 @@
 import { groupBy, sumBy } from 'es-toolkit';
-import { readBaseline } from '../../../cli/baseline.js';
-import { idsOf, narrowedBy, type Selected } from '../../../cli/select.js';
+import { idsOf, narrowedBy, type Selected } from '../../../cli/cluster-run/select.js';
+import { readBaseline } from '../../../cli/inputs/baseline.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import type { Document } from '../../../report/document.js';

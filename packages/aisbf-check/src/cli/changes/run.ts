@@ -1,0 +1,93 @@
+import { changesBetween } from '../../changes/changes-between.js';
+import { type ClusterState, stateOf } from '../../changes/state.js';
+import { type ClusterPlaces, isSameCluster } from '../../cluster-file/addresses.js';
+import { terminalText } from '../../report/terminal-text.js';
+import { type Assessment, assessOnItsDay } from '../../run/assess.js';
+import { checksHere } from '../inputs/local-checks.js';
+import { clusterHere } from '../inputs/local-cluster.js';
+import { readNamedRecord } from '../inputs/named-record.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
+import { type ChangesDocument, type ComparedRun, changesText } from './changes-text.js';
+import { type Archive, judgeStoredRun, lastGreenBefore, runsBefore } from './last-green.js';
+import { isExport, isRunOf, runsIn } from './stored-runs.js';
+
+export interface ChangesOptions {
+  readonly folder: string;
+  readonly cluster?: string;
+  readonly json?: true;
+}
+
+/** Runs between the two that are read to date the changes, spread evenly. */
+const MAX_BETWEEN = 20;
+
+const startOf = ({ view }: Assessment) => view.record.started;
+
+async function named(path: string, { cwd, checks }: Archive): Promise<Assessment> {
+  const record = await readNamedRecord(path, cwd);
+  if (isExport(record.started))
+    throw new UsageError(`Failed to compare ${path}: an export has placeholders for names and values. Please name the record itself.`);
+  return assessOnItsDay(record, checks, { recordPath: path });
+}
+
+/** The newest run of a whole cluster; a narrowed one only if there is no other. */
+async function newest(cluster: ClusterPlaces | undefined, archive: Archive): Promise<Assessment> {
+  const runs = (await runsIn(archive.folder, archive.cwd)).filter(
+    (run) => !isExport(run.start) && (cluster === undefined || isRunOf(cluster, run)),
+  );
+  const whole = runs.filter(({ start }) => start.selection === undefined);
+  for (const run of whole.length > 0 ? whole : runs) {
+    const judged = await judgeStoredRun(run, archive);
+    if (judged !== undefined && startOf(judged).shard === undefined) return judged;
+  }
+  const whose = cluster === undefined ? '' : ` of ${cluster.name}`;
+  throw new UsageError(
+    `Failed to find a run${whose}: ${archive.folder} has no record of one. Please run aisbf-check diagnose, or name two records.`,
+  );
+}
+
+async function lastGreen(after: Assessment, archive: Archive): Promise<Assessment> {
+  const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
+  if (green !== undefined) return green;
+  throw new UsageError(
+    `Failed to find a green run before ${after.document.record}: no earlier run in ${archive.folder} ended with 0. Please name a record: aisbf-check changes BEFORE`,
+  );
+}
+
+async function statesBetween(before: Assessment, after: Assessment, archive: Archive): Promise<readonly ClusterState[]> {
+  const runs = (await runsBefore(startOf(after), archive)).filter(
+    ({ start }) => start.at > startOf(before).at && start.vantage === startOf(after).vantage,
+  );
+  const step = Math.ceil(runs.length / MAX_BETWEEN);
+  const states = [];
+  for (const run of runs.toReversed().filter((_, at) => at % step === 0)) {
+    const judged = await judgeStoredRun(run, archive);
+    if (judged !== undefined) states.push(stateOf(judged.view));
+  }
+  return states;
+}
+
+const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.record, at: startOf(run).at, exitCode: run.document.exitCode });
+
+/** Prints what changed in a cluster between two runs. A change is no failure, so it ends with 0. */
+export async function changes(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
+  const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
+  const given = first === undefined ? undefined : await named(first, archive);
+  const cluster = given === undefined ? await clusterHere(io, options.cluster) : startOf(given).cluster;
+  const after = second === undefined ? await newest(cluster, archive) : await named(second, archive);
+  const before = given ?? (await lastGreen(after, archive));
+  if (startOf(before).at > startOf(after).at)
+    throw new UsageError(
+      `Failed to compare ${first} with ${after.document.record}: it is the later run. Please name the earlier one first.`,
+    );
+  if (!isSameCluster(startOf(before).cluster, startOf(after).cluster))
+    io.stderr.write('Warning: the two runs share no address, so they may be of different clusters.\n');
+  const document: ChangesDocument = {
+    version: 1,
+    cluster: after.document.cluster,
+    before: summaryOf(before),
+    after: summaryOf(after),
+    changes: changesBetween(stateOf(before.view), stateOf(after.view), await statesBetween(before, after, archive)),
+  };
+  io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : terminalText(changesText(document)));
+}

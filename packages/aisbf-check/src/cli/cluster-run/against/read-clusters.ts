@@ -1,0 +1,24 @@
+import { compareClusters } from '../../../changes/against/compare-clusters.js';
+import { readConfiguration } from '../../../run/read-configuration.js';
+import type { RunChecksOptions } from '../../../run/run-checks.js';
+import type { SeparateClusters } from './separate-clusters.js';
+
+/**
+ * Reads the configuration of both clusters before the candidate's run, and returns the options of that run. The candidate is read apart from its
+ * run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
+ */
+export async function readClusters(
+  { candidate, reference, notes }: SeparateClusters,
+  options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
+): Promise<Pick<RunChecksOptions, 'cluster' | 'compared'>> {
+  const [ofCandidate, ofReference] = await Promise.all([
+    readConfiguration(candidate, options),
+    reference.recorded ?? readConfiguration(reference.cluster, options),
+  ]);
+  const sourceKind = reference.recorded === undefined ? 'cluster-file' : 'record';
+  const compared = { candidate: ofCandidate, reference: ofReference, source: reference.source, sourceKind, notes } as const;
+  const sharesForbiddenStore = compareClusters(compared, candidate).shared.some(({ isAllowed }) => !isAllowed);
+  if (!sharesForbiddenStore || candidate.allow.length === 0) return { cluster: candidate, compared };
+  const note = 'The run only read, because test data and cached responses would reach the other environment.';
+  return { cluster: { ...candidate, allow: [] }, compared: { ...compared, notes: [...notes, note] } };
+}

@@ -1,0 +1,61 @@
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { snapshotOf } from '../../../changes/against/snapshot.js';
+import { allChecks } from '../../../checks/registry.js';
+import type { Cluster } from '../../../cluster-file/cluster.js';
+import { loadCluster } from '../../../cluster-file/load.js';
+import { whyUnreadable } from '../../../cluster-file/read-text.js';
+import { withProxy } from '../../../cluster-file/with-proxy.js';
+import type { ConfigurationSnapshot } from '../../../model/configuration-snapshot.js';
+import { readStart } from '../../../record/reader.js';
+import { assessOnItsDay } from '../../../run/assess.js';
+import { isExport } from '../../changes/stored-runs.js';
+import { readNamedRecord } from '../../inputs/named-record.js';
+import type { RunCommandOptions } from '../../options/run-options.js';
+import { shortPath } from '../../output/short-path.js';
+import { UsageError } from '../../process/exit-codes.js';
+import type { Io } from '../../process/io.js';
+
+/** The cluster that `--against` names. */
+export interface Reference {
+  /** The value of `--against`. */
+  readonly source: string;
+  readonly cluster: Cluster;
+  /** Present if the source is a run record. Nothing is sent to the cluster then. */
+  readonly recorded?: ConfigurationSnapshot;
+}
+
+async function isRecord(source: string, { cwd }: Io): Promise<boolean> {
+  const path = resolve(cwd, source);
+  const stats = await stat(path).catch((cause: unknown) => {
+    throw new UsageError(`Failed to read --against ${source}: ${whyUnreadable(cause)}. Please name a cluster file or a run record.`, {
+      cause,
+    });
+  });
+  if (stats.isDirectory())
+    throw new UsageError(`Failed to read --against ${source}: it is a folder. Please name a cluster file or a run record.`);
+  // A pipe can be read only once, so it counts as a cluster file.
+  return path.endsWith('.ndjson') || (stats.isFile() && (await readStart(path)) !== undefined);
+}
+
+async function recordedReference(source: string, io: Io): Promise<Reference> {
+  const record = await readNamedRecord(source, io.cwd);
+  const { cluster, compared } = record.started;
+  if (isExport(record.started))
+    throw new UsageError(
+      `Failed to compare with ${source}: an export has placeholders for names and values. Please name the record itself.`,
+    );
+  return { source, cluster, recorded: compared?.candidate ?? snapshotOf(assessOnItsDay(record, allChecks).view) };
+}
+
+/**
+ * Loads the cluster file or run record that `--against` names.
+ * @param options those of the gate: `--proxy` applies to both clusters
+ */
+export async function loadReference(source: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
+  if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))
+    throw new UsageError(`Failed to compare with ${source}: --record would overwrite it. Please name another file with --record FILE.`);
+  if (await isRecord(source, io)) return recordedReference(source, io);
+  const cluster = await loadCluster(shortPath(resolve(io.cwd, source), process.cwd()), { ...io.env });
+  return { source, cluster: withProxy(cluster, proxy, io.env) };
+}

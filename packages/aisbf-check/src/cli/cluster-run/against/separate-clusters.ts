@@ -1,0 +1,69 @@
+import { omit, partition } from 'es-toolkit';
+import { listed } from '../../../changes/listed.js';
+import { addressesOf, addressOf } from '../../../cluster-file/addresses.js';
+import type { Cluster, ClusterNode, Neighbour } from '../../../cluster-file/cluster.js';
+import { UsageError } from '../../process/exit-codes.js';
+import type { Reference } from './reference.js';
+
+/** A candidate whose run sends nothing to the reference, and a reference without the candidate's nodes. */
+export interface SeparateClusters {
+  readonly candidate: Cluster;
+  readonly reference: Reference;
+  /** The report lists these parts, which were removed from the two cluster files. */
+  readonly notes: readonly string[];
+}
+
+const isAmong = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
+  addressesOf({ nodes: [node] }).some((address) => addressesOf(cluster).includes(address));
+
+/** A production file may list its canary node too. That node belongs to the candidate. */
+function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
+  const [common, nodes] = partition(reference.cluster.nodes, (node) => isAmong(node, { nodes: candidate.nodes }));
+  if (common.length === 0) return { candidate, reference, notes };
+  if (nodes.length === 0)
+    throw new UsageError(
+      `Failed to compare with ${reference.source}: all of its nodes are nodes of the candidate. Please name another cluster, or a record of this one from before the deployment.`,
+    );
+  const note = `Both cluster files list the address of ${listed(common.map(({ id }) => id))}, which counts only as part of the candidate.`;
+  return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes } }, notes: [...notes, note] };
+}
+
+/** Until the switch, a balancer that blue and green share sends every request to blue. */
+function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
+  if (candidate.entry === undefined || !isAmong({ ...candidate.entry, id: 'balancer' }, reference.cluster))
+    return { candidate, reference, notes };
+  const spec = candidate.specs?.find(({ on, steps, cleanup }) =>
+    [on, ...[...steps, ...cleanup].map((step) => step.on)].some((targets) => typeof targets !== 'string' && targets.includes('balancer')),
+  );
+  if (spec !== undefined)
+    throw new UsageError(
+      `Failed to compare with ${reference.source}: the spec "${spec.name}" runs on the balancer, which leads to that cluster. Please give the candidate its own entry, or exclude the spec in the candidate's cluster file.`,
+    );
+  const note = 'The balancer was not tested, because it is also the entry of the reference.';
+  return { candidate: omit(candidate, ['entry']), reference, notes: [...notes, note] };
+}
+
+/** The probe of a neighbour is a chat. */
+function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
+  const { nodes, entry, environment } = reference.cluster;
+  const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => addressOf(url));
+  const leadsToReference = ({ name, probe }: Neighbour): boolean =>
+    probe !== undefined && (name === environment || addresses.includes(addressOf(probe.url)));
+  const neighbours = candidate.neighbours.map((neighbour) => (leadsToReference(neighbour) ? omit(neighbour, ['probe']) : neighbour));
+  const skipped = candidate.neighbours
+    .filter(leadsToReference)
+    .map(({ name }) => `The neighbour ${name} was not probed, because it is the reference.`);
+  return { candidate: { ...candidate, neighbours }, reference, notes: [...notes, ...skipped] };
+}
+
+/**
+ * Removes from the candidate every address that leads to the reference, so that `--allow` has no effect there.
+ * @throws {UsageError} if the two cannot be separated
+ */
+export function separateClusters(candidate: Cluster, reference: Reference): SeparateClusters {
+  const clusters = { candidate, reference, notes: [] };
+  if (reference.recorded === undefined) return withoutNeighbourProbes(withoutSharedBalancer(withoutCandidateNodes(clusters)));
+  // A record with one of the candidate's nodes shows the same cluster before a deployment in place.
+  const isSameCluster = candidate.nodes.some((node) => isAmong(node, { nodes: reference.cluster.nodes }));
+  return isSameCluster ? clusters : withoutNeighbourProbes(withoutSharedBalancer(clusters));
+}

@@ -1,0 +1,77 @@
+import { pick } from 'es-toolkit';
+import { sentinelFirst } from '../../checks/scenarios/sentinel-routes.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { caseId } from '../../model/case-id.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import { SPECS_CHECK } from '../../model/spec.js';
+import { declaredContract } from '../../probe/detect-contract.js';
+import { MAX_REPEATED, planRun } from '../../probe/plan.js';
+import type { ShardOf } from '../../probe/shard.js';
+import { usualCostOfPlan } from '../../probe/usual-cost.js';
+import { costOf, TOKENS_OF_ONE } from '../../record/tokens-of.js';
+import type { PlanDocument } from '../../report/plan-document.js';
+import { renderPlan } from '../../report/plan-text.js';
+import { proxyDocument } from '../../report/proxy-text.js';
+import { selectionOf } from '../../run/run-checks.js';
+import { type Io, reportStyle } from '../process/io.js';
+import { possibleContracts, type Selected } from './select.js';
+
+interface PlanOptions {
+  readonly disambiguate?: boolean | undefined;
+  readonly shard?: ShardOf | undefined;
+}
+
+/** What a run would judge and take at most. Asks nothing: a contract that is found by asking is taken to be the first it may be. */
+export function planDocument(cluster: Cluster, selected: Selected, { disambiguate, shard }: PlanOptions = {}): PlanDocument {
+  const [contract] = possibleContracts(cluster);
+  if (contract === undefined) throw new Error('Failed to plan: there is no contract. Please report this.');
+  const problems: string[] = [];
+  const ctx = { cluster, contract, seed: '' };
+  const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
+  const usual = usualCostOfPlan(plan, ctx);
+  const cells = plan.cells.map(({ cell }, at) => ({
+    id: caseId(cell),
+    check: cell.check,
+    ...(cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {}),
+    ...(plan.costs[at] ?? { requests: 0, completions: 0 }),
+    usual: usual.costs[at] ?? { requests: 0, completions: 0 },
+  }));
+  const tokens = plan.worstCase.completions * TOKENS_OF_ONE;
+  const cost = costOf(tokens, cluster.budget ?? {});
+  const proxy = proxyDocument(cluster);
+  return {
+    version: 1,
+    cluster: cluster.name,
+    contract: contract.id,
+    assumed: declaredContract(cluster) === undefined,
+    allow: cluster.allow,
+    cells,
+    notApplicable: plan.notApplicable,
+    worstCase: {
+      requests: plan.worstCase.requests,
+      completions: plan.worstCase.completions,
+      tokens,
+      ...omitUndefined({ cost }),
+    },
+    usual: usual.total,
+    repeats: { requests: (disambiguate ?? shard === undefined) ? MAX_REPEATED : 0 },
+    budget: cluster.budget ?? null,
+    ...pick(plan, ['completionsForAll']),
+    ...omitUndefined({ proxy }),
+    sentinelFirst: sentinelFirst(cluster, contract),
+    problems,
+  };
+}
+
+/** Prints the plan instead of running it. */
+export function printPlan(
+  cluster: Cluster,
+  selected: Selected,
+  { json, all, ...options }: PlanOptions & { readonly json: boolean; readonly all: boolean },
+  io: Io,
+): void {
+  const document = planDocument(cluster, selected, options);
+  const text = json ? `${JSON.stringify(document, null, 2)}\n` : renderPlan(document, { ...reportStyle(io), all });
+  io.stdout.write(text);
+  io.end(0);
+}

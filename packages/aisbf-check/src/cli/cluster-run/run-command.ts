@@ -1,0 +1,151 @@
+import { channel } from 'node:diagnostics_channel';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { ShardOf } from '../../probe/shard.js';
+import { createProgress } from '../../report/progress.js';
+import type { ReportFormat } from '../../report/registry.js';
+import { plural } from '../../report/words.js';
+import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
+import { type RunCommandOptions, recordPath } from '../options/run-options.js';
+import { demandShard } from '../options/shard-option.js';
+import { defaultTimeoutMs } from '../options/timeout.js';
+import { writeJobSummary } from '../output/job-summary.js';
+import { annotationsIn, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
+import { putReports } from '../output/put-reports.js';
+import { shortPath } from '../output/short-path.js';
+import { checkOutputs, print, sendReports, writeFiles, writtenWords } from '../output/write-outputs.js';
+import { onInterrupt } from '../process/interrupt.js';
+import type { Io } from '../process/io.js';
+import { addressLines } from './address-lines.js';
+import type { SeparateClusters } from './against/separate-clusters.js';
+import { narrowedBy, type Selected, select } from './select.js';
+
+/** The reports that each command writes unless options name others. */
+const DEFAULT_REPORTS = {
+  diagnose: ['text'],
+  gate: ['text', 'junit'],
+} as const satisfies Readonly<Record<string, readonly ReportFormat[]>>;
+
+/** What a run may take where nobody says, in milliseconds. */
+export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {
+  const { planDocument } = await import('./dry-run.js');
+  return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
+}
+
+interface GatedSubject extends Subject {
+  /** The two clusters of `--against`. */
+  readonly against?: SeparateClusters;
+}
+
+async function withReference(subject: Subject, options: RunCommandOptions, io: Io): Promise<GatedSubject> {
+  if (options.against === undefined) return subject;
+  const [{ loadReference }, { separateClusters }] = await Promise.all([
+    import('./against/reference.js'),
+    import('./against/separate-clusters.js'),
+  ]);
+  const against = separateClusters(subject.cluster, await loadReference(options.against, options, io));
+  return { ...subject, cluster: against.candidate, against };
+}
+
+/** Probes the cluster and judges the responses, also those of a run that Ctrl-C ends early. */
+async function probe(
+  { cluster, checks, against }: GatedSubject,
+  selected: Selected,
+  options: RunCommandOptions,
+  io: Io,
+): Promise<RunChecksResult> {
+  // It judges a run: a plan does without.
+  const { readBaseline } = await import('../inputs/baseline.js');
+  const narrowedTo = narrowedBy(selected, options.vantage);
+  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, known: checks, narrowedTo }, io);
+  const record = recordPath(options.record, cluster, io);
+  const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
+  const progress = createProgress(io.stderr);
+  using interrupt = onInterrupt(io.stderr);
+  try {
+    const comparing =
+      against &&
+      (await (await import('./against/read-clusters.js')).readClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
+    const result = await runChecks({
+      cluster,
+      ...comparing,
+      ...selected,
+      seed: options.seed,
+      vantage: options.vantage,
+      shard: options.shard,
+      disambiguate: options.disambiguate,
+      record: record === undefined ? undefined : shortPath(record, io.cwd),
+      onRecordLost: (error) => progress.note(error.message),
+      failOn: options.failOn,
+      baseline,
+      signal: interrupt.signal,
+      onTestData: interrupt.onTestData,
+      timeoutMs,
+      onEvent(event) {
+        // bin/start.js tunes V8 by it.
+        if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
+        progress.event(event);
+      },
+      onFinding: progress.finding,
+      onWaiting: progress.waiting,
+      first: options.first,
+      now: io.now(),
+    });
+    progress.revise(result.document.findings);
+    return result;
+  } finally {
+    progress.done();
+  }
+}
+
+/** What another package does with the result before the reports are written. @returns sections for the HTML report, as HTML */
+export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
+
+/** `140 tests, JUnit report in reports/junit.xml`. */
+function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
+  const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
+  return [plural(tests, 'test'), writtenWords(outputs, io.cwd)].filter((words) => words !== '').join(', ');
+}
+
+/** Runs `diagnose` or `gate` to its end: the cluster is probed and the responses are judged once, then every report is written. */
+export async function runCommand(
+  name: keyof typeof DEFAULT_REPORTS,
+  options: RunCommandOptions,
+  io: Io,
+  afterRun?: AfterRun,
+): Promise<void> {
+  const outputs = await outputsOf(options, [...DEFAULT_REPORTS[name], ...annotationsIn(io.env)], io.cwd);
+  const declared = await subjectOf({
+    cluster: options.cluster,
+    allow: options.allow,
+    proxy: options.proxy,
+    env: io.env,
+    onWarning: (text) => io.stderr.write(`Warning: ${text}\n`),
+  });
+  const subject = await withReference(declared, options, io);
+  const { cluster, checks } = subject;
+  const selected = select(checks, cluster, options);
+  demandShard(cluster, selected, options);
+  const all = options.all ?? false;
+  if (options.plan) {
+    const { printPlan } = await import('./dry-run.js');
+    if (subject.against !== undefined) io.stderr.write('--against adds about 10 reading requests for each node of both clusters.\n');
+    return printPlan(cluster, selected, { json: printsJson(outputs), all, disambiguate: options.disambiguate, shard: options.shard }, io);
+  }
+  await checkOutputs(outputs);
+  const run = await probe(subject, selected, options, io);
+  const result = run.document.findings.length === 0 ? run : await (await import('../changes/with-changes.js')).withChanges(run, checks, io);
+  const sections = (await afterRun?.(result)) ?? [];
+  await writeFiles(outputs, result, { all, sections }, io);
+  if (outputs.allure !== undefined) {
+    const { writeAllureResults } = await import('../output/allure-results.js');
+    await writeAllureResults(outputs.allure, result, selected.checks);
+  }
+  if (name === 'gate') io.stderr.write(`${gateSummary(result, outputs, io)}\n`);
+  else if (outputs.allure !== undefined) io.stderr.write(`${writtenWords(outputs, io.cwd)}\n`);
+  await writeJobSummary(outputs, result, io);
+  await print(outputs, result, all, io);
+  if (!printsJson(outputs)) for (const line of await addressLines(result.document.findings, cluster, io)) io.stderr.write(`${line}\n`);
+  await putReports(outputs, result, { all, sections }, io);
+  await sendReports(outputs, result, io);
+  io.end(result.document.exitCode);
+}

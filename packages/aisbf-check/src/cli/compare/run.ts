@@ -1,0 +1,20 @@
+import { terminalText } from '../../report/terminal-text.js';
+import { assessOnItsDay } from '../../run/assess.js';
+import { checksHere } from '../inputs/local-checks.js';
+import { readNamedRecord } from '../inputs/named-record.js';
+import type { Io } from '../process/io.js';
+import { compareRuns } from './compare-runs.js';
+import { comparisonText } from './comparison-text.js';
+
+/** Prints what changed between two runs. Ends with 1 where a finding is new. */
+export async function compare(
+  [before, after]: readonly [string, string],
+  { cluster, json }: { readonly cluster?: string; readonly json?: true },
+  io: Io,
+): Promise<void> {
+  const checks = await checksHere(cluster, io);
+  const judged = async (path: string) => assessOnItsDay(await readNamedRecord(path, io.cwd), checks, { recordPath: path });
+  const comparison = compareRuns(await judged(before), await judged(after));
+  io.stdout.write(json ? `${JSON.stringify({ version: 1, ...comparison }, null, 2)}\n` : terminalText(comparisonText(comparison)));
+  io.end(comparison.added.some(({ waived }) => waived === null) ? 1 : 0);
+}

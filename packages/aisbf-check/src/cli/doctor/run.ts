@@ -1,0 +1,112 @@
+import satisfies from 'semver/functions/satisfies.js';
+import { loadOwnChecks } from '../../checks/own/load-own-checks.js';
+import { allChecks } from '../../checks/registry.js';
+import { CLUSTER_VARIABLE, findClusterFile } from '../../cluster-file/find-cluster-file.js';
+import { loadCluster } from '../../cluster-file/load.js';
+import { ClusterFileError, placed } from '../../cluster-file/problem.js';
+import { withProxy } from '../../cluster-file/with-proxy.js';
+import { packageInfo } from '../../model/package-info.js';
+import { styleOf } from '../../report/style.js';
+import { terminalText } from '../../report/terminal-text.js';
+import { idsOf } from '../cluster-run/select.js';
+import { onInterrupt } from '../process/interrupt.js';
+import { type Io, reportStyle } from '../process/io.js';
+import { packageWith } from '../registry/command-packages.js';
+import { NotInstalled } from '../registry/not-installed.js';
+import type { Complaint } from './complaint.js';
+import { examineCluster } from './examine-cluster.js';
+import { proxyComplaints } from './proxy.js';
+import { specComplaints } from './specs.js';
+
+export interface DoctorOptions {
+  readonly cluster?: string;
+  readonly proxy?: string;
+  readonly json?: true;
+  /** False: what a lab needs here is not looked at. */
+  readonly lab?: false;
+}
+
+const MARK = { ok: '✓', problem: '✗', note: '–' } as const;
+
+const SPECS_HINT = "# Paste these into a spec file. The counts include the chats of aisbf-check, except the test user's.";
+
+function nodeVersion(): Complaint {
+  const { engines } = packageInfo();
+  const fits = satisfies(process.versions.node, engines.node);
+  return {
+    title: 'Node',
+    state: fits ? 'ok' : 'problem',
+    detail: `${process.versions.node}, requires ${engines.node.replace(/^>=(\S+)$/, '$1 or newer')}`,
+  };
+}
+
+async function labEngines({ cwd }: Io): Promise<readonly Complaint[]> {
+  try {
+    return (await (await packageWith('lab', cwd, 'doctor'))?.examine()) ?? [];
+  } catch (error) {
+    if (!(error instanceof NotInstalled)) throw error;
+    return [{ title: 'lab', state: 'note', detail: `not installed: ${error.install}` }];
+  }
+}
+
+/** Path of the cluster file; undefined where nobody named one and there is none here. */
+async function clusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
+  try {
+    return await findClusterFile({ option: options.cluster, env: io.env, cwd: io.cwd });
+  } catch (error) {
+    const named = options.cluster !== undefined || (io.env[CLUSTER_VARIABLE] ?? '') !== '';
+    if (error instanceof ClusterFileError && !named) return undefined;
+    throw error;
+  }
+}
+
+async function clusterPart(options: DoctorOptions, io: Io): Promise<readonly Complaint[]> {
+  const file = await clusterFile(options, io);
+  if (file === undefined) {
+    return [
+      {
+        title: 'cluster file',
+        state: 'note',
+        detail: 'none here: write one with aisbf-check init, or name one with --cluster FILE',
+      },
+    ];
+  }
+  const own = await loadOwnChecks(file);
+  const mistakes: Complaint[] = [];
+  const loaded = await loadCluster(file, { ...io.env }, idsOf([...allChecks, ...own]), (problem) =>
+    mistakes.push({ title: 'cluster file', state: 'problem', detail: placed(problem, file) }),
+  );
+  const cluster = withProxy(loaded, options.proxy, io.env);
+  using interrupt = onInterrupt(io.stderr);
+  return [
+    ...(mistakes.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : mistakes),
+    ...own.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
+    ...(await specComplaints(cluster, file)),
+    ...proxyComplaints(cluster, io.env),
+    ...(await examineCluster(cluster, interrupt.signal)),
+  ];
+}
+
+function render(complaints: readonly Complaint[], color: boolean): string {
+  const style = styleOf(color);
+  const paint = { ok: style.green, problem: style.red, note: style.dim };
+  const width = Math.max(...complaints.map(({ title }) => title.length));
+  return complaints
+    .flatMap(({ title, state, detail, copy = [], specs = [] }) => [
+      `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}`,
+      ...(copy.length === 0 ? [] : ['run this, with the host of the account:', ...copy]).map((line) => `    ${line}`),
+      // Indentation has a meaning in YAML, so these lines begin in the first column.
+      ...(specs.length === 0 ? [] : ['', SPECS_HINT, ...specs, '']),
+    ])
+    .map((line) => `${line}\n`)
+    .join('');
+}
+
+/** Runs `doctor`: ends with 1 where something is wrong with Node or the cluster, or where without a cluster file no lab could run either. */
+export async function doctor(options: DoctorOptions, io: Io): Promise<void> {
+  const [engines, cluster] = await Promise.all([options.lab === false ? [] : labEngines(io), clusterPart(options, io)]);
+  const complaints = [nodeVersion(), ...cluster, ...engines];
+  io.stdout.write(options.json ? `${JSON.stringify(complaints, null, 2)}\n` : terminalText(render(complaints, reportStyle(io).color)));
+  const useless = cluster.length === 1 && engines.every(({ state }) => state !== 'ok');
+  io.end(useless || complaints.some(({ state }) => state === 'problem') ? 1 : 0);
+}

@@ -1,0 +1,24 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { plural } from '../../report/words.js';
+import { unnamedSpecFiles } from '../../specs/file/unnamed-files.js';
+import type { Complaint } from './complaint.js';
+
+const MAX_LISTED_FILES = 10;
+
+/** Says how many specs were loaded, and which spec files are never read because the cluster file does not name them. */
+export async function specComplaints({ specs }: Cluster, clusterFile: string): Promise<readonly Complaint[]> {
+  const complaints: Complaint[] = [];
+  if (specs !== undefined) {
+    const files = new Set(specs.map(({ file }) => file)).size;
+    const detail = specs.length === 0 ? 'none loaded' : `${plural(specs.length, 'spec')} loaded from ${plural(files, 'file')}`;
+    complaints.push({ title: 'specs', state: specs.length === 0 ? 'note' : 'ok', detail });
+  }
+  const unnamed = await unnamedSpecFiles(clusterFile);
+  if (unnamed.length > 0) {
+    const rest = unnamed.length > MAX_LISTED_FILES ? ` and ${unnamed.length - MAX_LISTED_FILES} more` : '';
+    const files = `${unnamed.slice(0, MAX_LISTED_FILES).join(', ')}${rest}`;
+    const detail = `not run, because the cluster file does not name ${unnamed.length === 1 ? 'it' : 'them'} under specs: ${files}`;
+    complaints.push({ title: 'spec files', state: 'note', detail });
+  }
+  return complaints;
+}

@@ -1,0 +1,56 @@
+import { modelName } from '../../../checks/probes/chat.js';
+import type { ModelRef } from '../../../contracts/contract.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
+import type { Caller, Traffic, Usage } from './read-traffic.js';
+
+/** A route with real traffic. */
+export interface CalledRoute {
+  readonly model: ModelRef;
+  /** The user whose own route it is. A global route has no owner. */
+  readonly owner?: string;
+  /** The users who called it. Calls with a global token add no name. */
+  readonly usernames: readonly string[];
+  readonly calls: number;
+}
+
+const rotationOf = (id: string, caller: Caller | undefined): ModelRef => ({
+  kind: caller?.rotations.includes(id) ? 'user-rotation' : 'rotation',
+  id,
+});
+
+/** The route that the client asked for. `provider_id` and `model_name` of a rotation's row name the member that answered. */
+function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage, caller: Caller | undefined): ModelRef {
+  if (autoselect_id) return { kind: caller?.autoselects.includes(autoselect_id) ? 'user-autoselect' : 'autoselect', id: autoselect_id };
+  if (rotation_id) return rotationOf(rotation_id, caller);
+  if (caller?.providers.includes(provider_id)) return { kind: 'user-provider', id: provider_id };
+  return { kind: 'provider', id: provider_id, model: model_name };
+}
+
+/** A node writes such a row to test its database after an insert has failed. */
+const isTestInsert = ({ provider_id, model_name }: Usage): boolean => model_name === 'test' && provider_id.startsWith('test-');
+
+/**
+ * The routes that clients called, the busiest first.
+ * @param testUser the dedicated test user, whose calls are those of this tool
+ */
+export function calledRoutes({ usage, callers }: Traffic, testUser: string | undefined): readonly CalledRoute[] {
+  const routes = new Map<string, { model: ModelRef; owner?: string; usernames: string[]; calls: number }>();
+  const count = (model: ModelRef, caller: Caller | undefined, calls: number): void => {
+    const owner = model.kind.startsWith('user-') ? caller?.username : undefined;
+    const key = JSON.stringify([modelName(model), owner]);
+    const route = routes.get(key) ?? { model, ...omitUndefined({ owner }), usernames: [], calls: 0 };
+    route.calls += calls;
+    if (caller !== undefined && !route.usernames.includes(caller.username)) route.usernames.push(caller.username);
+    routes.set(key, route);
+  };
+  for (const row of usage) {
+    const caller = row.user_id === null ? undefined : callers.get(row.user_id);
+    // Without the user's name, a row could be the test user's, or belong to a route that was deleted with its user.
+    const isUnknownUser = row.user_id !== null && caller === undefined;
+    if (isUnknownUser || isTestInsert(row) || (caller !== undefined && caller.username === testUser)) continue;
+    count(routeOf(row, caller), caller, row.calls);
+    // An autoselect writes a row that names the chosen rotation as its model. That rotation writes a row too, although no client called it.
+    if (row.autoselect_id && row.provider_id === 'autoselect') count(rotationOf(row.model_name, caller), caller, -row.calls);
+  }
+  return [...routes.values()].filter(({ calls }) => calls > 0).sort((a, b) => b.calls - a.calls);
+}

@@ -1,0 +1,90 @@
+import { uniq } from 'es-toolkit';
+import { z } from 'zod';
+import { type Judging, observe, observeAll } from '../../../checks/core/judging.js';
+import { withoutResponse } from '../../../checks/core/without-response.js';
+import type { Observation, Row } from '../../../model/observation.js';
+import type { SqlRequest } from '../../../model/probe-request.js';
+import type { ProbeResult } from '../../../model/test-result.js';
+
+export const MAX_USAGE_ROWS = 50_000;
+export const MAX_AGE_DAYS = 7;
+const MAX_GROUPS = 2_000;
+
+const select = (name: string, sql: string, params: readonly number[] = []): SqlRequest => ({
+  kind: 'sql',
+  key: `doctor/traffic/${name}`,
+  effect: 'read',
+  factors: {},
+  account: 'read',
+  sql,
+  params,
+});
+
+/** The table's only index is its primary key. A filter on the time alone would read all of it, so the newest rows are taken by id first. */
+export const USAGE_REQUEST = select(
+  'usage',
+  `SELECT user_id, provider_id, model_name, rotation_id, autoselect_id, COUNT(*) AS calls
+   FROM (SELECT user_id, provider_id, model_name, rotation_id, autoselect_id, timestamp
+         FROM token_usage ORDER BY id DESC LIMIT ${MAX_USAGE_ROWS}) AS newest
+   WHERE timestamp > NOW() - INTERVAL ${MAX_AGE_DAYS} DAY
+   GROUP BY user_id, provider_id, model_name, rotation_id, autoselect_id
+   ORDER BY calls DESC LIMIT ${MAX_GROUPS}`,
+);
+
+const usageSchema = z.object({
+  user_id: z.coerce.number().nullable(),
+  provider_id: z.string(),
+  model_name: z.string(),
+  rotation_id: z.string().nullable(),
+  autoselect_id: z.string().nullable(),
+  calls: z.coerce.number(),
+});
+
+/** Rows of `token_usage` that differ only in their time and size, counted. Calls with a global token have no user. */
+export type Usage = z.infer<typeof usageSchema>;
+
+/** A user who made calls, with the ids of that user's own providers, rotations and autoselects. */
+export interface Caller {
+  readonly username: string;
+  readonly providers: readonly string[];
+  readonly rotations: readonly string[];
+  readonly autoselects: readonly string[];
+}
+
+export interface Traffic {
+  readonly usage: readonly Usage[];
+  /** The keys are user ids. A deleted user is missing. */
+  readonly callers: ReadonlyMap<number, Caller>;
+}
+
+const rowsOf = (observation: Observation | undefined): readonly Row[] =>
+  observation?.outcome.kind === 'answered' && observation.outcome.answer.kind === 'sql' ? observation.outcome.answer.rows : [];
+
+/** A row does not say whether its route is the user's own or a global one of the same id, so the users' tables must tell. */
+function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
+  if (userIds.length === 0) return new Map();
+  const list = userIds.map(() => '?').join(', ');
+  const owned = (kind: string) => select(kind, `SELECT user_id, ${kind}_id AS id FROM user_${kind}s WHERE user_id IN (${list})`, userIds);
+  const [users, providers, rotations, autoselects] = yield* observeAll([
+    select('users', `SELECT id, username FROM users WHERE id IN (${list})`, userIds),
+    owned('provider'),
+    owned('rotation'),
+    owned('autoselect'),
+  ]);
+  return new Map(
+    rowsOf(users).map(({ id, username }) => {
+      const idsIn = (table: Observation | undefined) => rowsOf(table).flatMap((row) => (row['user_id'] === id ? [String(row['id'])] : []));
+      const caller = { providers: idsIn(providers), rotations: idsIn(rotations), autoselects: idsIn(autoselects) };
+      return [Number(id), { username: String(username), ...caller }];
+    }),
+  );
+}
+
+/** Reads the recent calls from the declared MySQL. Returns the result of the probe if `token_usage` cannot be read. */
+export function* readTraffic(): Judging<Traffic | ProbeResult> {
+  const observation = yield* observe(USAGE_REQUEST);
+  const failure = withoutResponse(USAGE_REQUEST, observation.outcome);
+  if (failure !== undefined) return failure;
+  const usage = rowsOf(observation).flatMap((row) => usageSchema.safeParse(row).data ?? []);
+  return { usage, callers: yield* readCallers(uniq(usage.flatMap(({ user_id }) => user_id ?? []))) };
+}

@@ -1,0 +1,62 @@
+import { type Check, defineCheck } from '../../../checks/core/check.js';
+import { noneDeclared } from '../../../checks/core/declare.js';
+import { pass } from '../../../checks/core/results.js';
+import type { Cluster } from '../../../cluster-file/cluster.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { plural } from '../../../report/words.js';
+import type { Complaint } from '../complaint.js';
+import { accountOf, trafficGrant } from '../grants.js';
+import { type DoctorKind, linesToCopy } from '../store-checks.js';
+import { calledRoutes } from './called-routes.js';
+import { MAX_AGE_DAYS, MAX_USAGE_ROWS, readTraffic, USAGE_REQUEST } from './read-traffic.js';
+import { specLines } from './spec-lines.js';
+import { uncoveredRoutes } from './uncovered-routes.js';
+
+const TITLE = 'traffic';
+const MAX_LISTED_ROUTES = 50;
+const SAMPLE = `token_usage (last ${MAX_AGE_DAYS} days, at most ${MAX_USAGE_ROWS.toLocaleString('en-US')} rows)`;
+const MISSING_CALLS =
+  'Some calls leave no row, such as cache hits and embeddings, and an autoselect may count as the rotation that it chose.';
+
+function summaryOf(called: number, uncovered: number): string {
+  if (called === 0) return `${SAMPLE} shows no calls of applications`;
+  if (uncovered === 0) return `specs or routes cover the ${plural(called, 'route')} in ${SAMPLE}`;
+  const listed = uncovered > MAX_LISTED_ROUTES ? `; the busiest ${MAX_LISTED_ROUTES} follow` : '';
+  return `no spec covers ${uncovered} of ${plural(called, 'route')} in ${SAMPLE}${listed}`;
+}
+
+/** Finds the routes that applications call and that nothing tests. */
+export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
+  defineCheck<DoctorKind>({
+    id: TITLE,
+    title: 'recent calls can be read from token_usage',
+    severity: 'warning',
+    layer: 'database',
+    version: 1,
+    needs: () => [[]],
+    notApplicable: () => (cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
+    cells: () => [{ check: TITLE }],
+    worstCase: () => ({ requests: 5, completions: 0 }),
+    *judge() {
+      const traffic = yield* readTraffic();
+      if ('status' in traffic) return traffic;
+      const called = calledRoutes(traffic, cluster.identities.find(({ harness }) => harness)?.username);
+      const uncovered = uncoveredRoutes(called, cluster);
+      const copy = specLines(uncovered.slice(0, MAX_LISTED_ROUTES), cluster);
+      return pass(summaryOf(called.length, uncovered.length), [USAGE_REQUEST.key], { copy });
+    },
+  });
+
+/** Returns the hints of `doctor` about real traffic. None of them is an error, because no check needs `token_usage`. */
+export function trafficComplaints(result: TestResult | undefined, { mysql }: Cluster): readonly Complaint[] {
+  if (result === undefined) return [];
+  if (result.data['class'] === 'store-denied') {
+    const { database, user } = accountOf(mysql?.url);
+    const detail = 'optional: if mysql.url may read token_usage, doctor lists the routes with real traffic that no spec covers';
+    return [{ title: TITLE, state: 'note', detail, copy: [trafficGrant(database, user)] }];
+  }
+  if (result.status !== 'pass') return [{ title: TITLE, state: 'note', detail: `token_usage was not read: ${result.reason}` }];
+  const specs = linesToCopy(result);
+  const detail = `${result.reason}. ${MISSING_CALLS}`;
+  return [specs.length === 0 ? { title: TITLE, state: 'ok', detail } : { title: TITLE, state: 'note', detail, specs }];
+}

@@ -1,0 +1,16 @@
+import { Command } from 'commander';
+import type { Io } from '../process/io.js';
+import type { ExportOptions } from './run.js';
+
+/** `export RECORD`: a run record that can be attached to a ticket. */
+export function exportCommand(io: Io): Command {
+  return new Command('export')
+    .description('write a run record for a ticket: without addresses, secrets and texts of chats')
+    .argument('<record>', 'a run record (NDJSON)')
+    .option('--out <file>', 'file to write (default: NAME.export.ndjson beside the record)')
+    .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
+    .action(async (path: string, options: ExportOptions) => {
+      const { exportTo } = await import('./run.js');
+      await exportTo(path, options, io);
+    });
+}

@@ -1,0 +1,40 @@
+import { writeFile } from 'node:fs/promises';
+import { basename, resolve } from 'node:path';
+import { messageOf } from '../../record/record-error.js';
+import { plural } from '../../report/words.js';
+import { checksHere } from '../inputs/local-checks.js';
+import { readNamedRecord } from '../inputs/named-record.js';
+import { shortPath } from '../output/short-path.js';
+import { OutputError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
+import { exportRecord } from './export-record.js';
+import { publicWords } from './public-words.js';
+
+/** Options of `export`. */
+export interface ExportOptions {
+  readonly out?: string;
+  readonly cluster?: string;
+}
+
+/** Writes a stored record as one file that others may read. */
+export async function exportTo(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
+  const record = await readNamedRecord(path, io.cwd);
+  const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
+  const checks = await checksHere(cluster, io);
+  const { text, replaced, judged, isFaithful } = exportRecord(record, checks, {
+    words: publicWords(),
+    name: basename(file),
+    now: io.now(),
+  });
+  try {
+    await writeFile(file, text, { mode: 0o600 });
+  } catch (cause) {
+    throw new OutputError(`Failed to write the export ${file}: ${messageOf(cause)}. Please name a file that can be written (--out FILE).`, {
+      cause,
+    });
+  }
+  const stored = judged === 0 ? '' : `, ${plural(judged, 'result')} stored`;
+  io.stderr.write(`${replaced} words and addresses replaced${stored}. Please look through the file before you pass it on.\n`);
+  if (!isFaithful) io.stderr.write('The export does not lead to all findings of the record: their evidence is not in it.\n');
+  io.stdout.write(`${shortPath(file, io.cwd)}\n`);
+}

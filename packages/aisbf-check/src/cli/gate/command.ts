@@ -1,0 +1,17 @@
+import { Command } from 'commander';
+import { firstOption, type RunCommandOptions, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
+import type { Io } from '../process/io.js';
+
+/** `gate`: the run of `diagnose`, with the reports that a pipeline reads. */
+export function gateCommand(io: Io): Command {
+  const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
+  return withShardOption(withRunOptions(withClusterArgument(command)))
+    .addOption(firstOption('--bail').implies({ first: true }))
+    .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')
+    .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')
+    .option('--allure <dir>', 'write Allure results too')
+    .action(async (_file: unknown, options: RunCommandOptions) => {
+      const { runCommand } = await import('../cluster-run/run-command.js');
+      await runCommand('gate', options, io);
+    });
+}

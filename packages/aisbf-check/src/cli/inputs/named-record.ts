@@ -1,0 +1,19 @@
+import { resolve } from 'node:path';
+import type { RunRecord } from '../../record/events.js';
+import { readRecord } from '../../record/reader.js';
+import { RecordError } from '../../record/record-error.js';
+import { UsageError } from '../process/exit-codes.js';
+
+/**
+ * Reads the run record that a command line names.
+ * @throws {UsageError} where it is none
+ */
+export async function readNamedRecord(path: string, cwd: string): Promise<RunRecord> {
+  try {
+    return await readRecord(resolve(cwd, path));
+  } catch (error) {
+    // The file is what the command line names, so a wrong one is wrong usage.
+    if (error instanceof RecordError) throw new UsageError(error.message, { cause: error });
+    throw error;
+  }
+}

@@ -1,0 +1,17 @@
+import { Command } from 'commander';
+import { withReportOptions } from '../options/report-options.js';
+import type { Io } from '../process/io.js';
+import type { JudgeOptions } from './run.js';
+
+/** `judge RECORD`: the results, findings and report of a stored run, without asking anything. */
+export function judgeCommand(io: Io): Command {
+  const command = new Command('judge').description('judge a stored run record again').argument('<record>', 'a run record (NDJSON)');
+  return withReportOptions(command)
+    .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
+    .option('--junit <file>', 'write JUnit XML too')
+    .option('--allure <dir>', 'write Allure results too')
+    .action(async (path: string, options: JudgeOptions) => {
+      const { judgeStored } = await import('./run.js');
+      await judgeStored(path, options, io);
+    });
+}

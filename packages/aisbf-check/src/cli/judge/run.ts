@@ -1,0 +1,55 @@
+import type { RunRecord } from '../../record/events.js';
+import { assess } from '../../run/assess.js';
+import { withChanges } from '../changes/with-changes.js';
+import { readBaseline } from '../inputs/baseline.js';
+import { checksHere } from '../inputs/local-checks.js';
+import { readNamedRecord } from '../inputs/named-record.js';
+import type { ReportOptions } from '../options/report-options.js';
+import { outputsOf } from '../output/outputs.js';
+import { putReports } from '../output/put-reports.js';
+import { checkOutputs, print, sendReports, writeFiles } from '../output/write-outputs.js';
+import type { Io } from '../process/io.js';
+
+/** Options of `judge`. */
+export interface JudgeOptions extends ReportOptions {
+  readonly cluster?: string;
+}
+
+/** Judges a stored record by today's checks, rules and waivers' dates. */
+export async function judgeStored(path: string, options: JudgeOptions, io: Io): Promise<void> {
+  await judgeRead(await readNamedRecord(path, io.cwd), path, options, io);
+}
+
+/**
+ * Judges a record that was read, and writes every report of it.
+ * @param path where it is kept; undefined: nowhere
+ */
+export async function judgeRead(record: RunRecord, path: string | undefined, options: JudgeOptions, io: Io): Promise<void> {
+  const outputs = await outputsOf(options, ['text'], io.cwd);
+  await checkOutputs(outputs);
+  const checks = await checksHere(options.cluster, io);
+  const missing = record.started.checks.filter(({ id }) => !checks.some((check) => check.id === id)).map(({ id }) => id);
+  if (missing.length > 0) {
+    const them = missing.join(', ');
+    io.stderr.write(
+      `The run had checks that are not here, so they cannot be judged: ${them}. Are they in checks/ beside another --cluster FILE?\n`,
+    );
+  }
+  const baseline = await readBaseline(
+    options.baseline,
+    { cluster: record.started.cluster, checks, known: checks, narrowedTo: record.started },
+    io,
+  );
+  const run = assess(record, checks, { now: io.now(), recordPath: path, failOn: options.failOn, baseline });
+  const assessment = run.document.findings.length === 0 ? run : await withChanges(run, checks, io);
+  const all = options.all ?? false;
+  await writeFiles(outputs, assessment, { all }, io);
+  if (outputs.allure !== undefined) {
+    const { writeAllureResults } = await import('../output/allure-results.js');
+    await writeAllureResults(outputs.allure, assessment, checks);
+  }
+  await print(outputs, assessment, all, io);
+  await putReports(outputs, assessment, { all }, io);
+  await sendReports(outputs, assessment, io);
+  io.end(assessment.document.exitCode);
+}

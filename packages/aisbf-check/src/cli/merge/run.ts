@@ -1,0 +1,50 @@
+import { resolve } from 'node:path';
+import type { RunRecord } from '../../record/events.js';
+import { mergeRecords } from '../../record/merge-records.js';
+import { RecordError } from '../../record/record-error.js';
+import { checkHeapToJudge, RecordTooLarge } from '../../record/record-limits.js';
+import { runEvents } from '../../record/run-events.js';
+import { RecordWriter } from '../../record/writer.js';
+import { readNamedRecord } from '../inputs/named-record.js';
+import { type JudgeOptions, judgeRead } from '../judge/run.js';
+import { shortPath } from '../output/short-path.js';
+import { checkWritable } from '../output/writable.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { Io } from '../process/io.js';
+
+/** Options of `merge`. */
+export interface MergeOptions extends JudgeOptions {
+  readonly record?: string;
+}
+
+function merged(records: readonly RunRecord[]): RunRecord {
+  try {
+    checkHeapToJudge(records);
+    return mergeRecords(records);
+  } catch (error) {
+    if (error instanceof RecordTooLarge) throw new UsageError(`Failed to make the merged record: ${error.message}`, { cause: error });
+    // The command line names them.
+    if (error instanceof RecordError) throw new UsageError(error.message, { cause: error });
+    throw error;
+  }
+}
+
+/** Judges stored records as one run. */
+export async function mergeStored(paths: readonly string[], options: MergeOptions, io: Io): Promise<void> {
+  if (paths.length < 2)
+    throw new UsageError(
+      'Failed to merge: only one record was given. Please name those of all shards or vantage points, or use judge for one.',
+    );
+  const to = options.record === undefined ? undefined : resolve(io.cwd, options.record);
+  if (to !== undefined) checkWritable('merged run record', '--record FILE', to);
+  if (paths.some((path) => resolve(io.cwd, path) === to))
+    throw new UsageError(`Failed to merge: ${options.record} is one of the records to read. Please name another file with --record FILE.`);
+  const records: RunRecord[] = [];
+  for (const path of paths) records.push(await readNamedRecord(path, io.cwd));
+  const record = merged(records);
+  if (to !== undefined) {
+    using writer = new RecordWriter(to);
+    for (const event of runEvents(record)) writer.write(event);
+  }
+  await judgeRead(record, to === undefined ? undefined : shortPath(to, io.cwd), options, io);
+}

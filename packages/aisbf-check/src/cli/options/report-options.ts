@@ -1,0 +1,94 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { type ReportFormat, reportFormats } from '../../report/registry.js';
+import { isAddress } from '../output/report-address.js';
+
+/** What `--report` takes: the formats of one text, and `allure`, a folder of results. */
+export type OutputFormat = ReportFormat | 'allure';
+
+/** The words for it. */
+export const outputFormats: readonly OutputFormat[] = [...reportFormats, 'allure'];
+
+/** A report as the command line asks for it. */
+export interface ReportRequest {
+  readonly format: OutputFormat;
+  /** File or folder, `-` for stdout; undefined: where the format goes by default. */
+  readonly target?: string;
+  /** How to ask for it with another file, for messages. */
+  readonly option: string;
+}
+
+/** Options that say what to report, and where. */
+export interface ReportOptions {
+  readonly report?: readonly ReportRequest[];
+  readonly json?: true;
+  readonly output?: 'short' | 'full';
+  readonly junit?: string;
+  readonly summary?: string;
+  readonly allure?: string;
+  readonly timing?: true;
+  readonly all?: true;
+  readonly failOn: 'error' | 'warning';
+  readonly baseline?: string;
+}
+
+function requestOf(word: string): ReportRequest {
+  const [name = '', ...rest] = word.split('=');
+  const format = outputFormats.find((one) => one === name);
+  if (format === undefined)
+    throw new InvalidArgumentError(
+      `There is no format '${name}'${didYouMean(name, outputFormats)}; choose from ${outputFormats.join(', ')}.`,
+    );
+  const target = rest.join('=');
+  if (target === '' && word.includes('=')) throw new InvalidArgumentError(`'${word}' names no file.`);
+  if (isAddress(target) && !URL.canParse(target)) throw new InvalidArgumentError(`'${target}' is not a valid address.`);
+  if (isAddress(target) && format === 'otlp')
+    throw new InvalidArgumentError('OTEL_EXPORTER_OTLP_ENDPOINT names the address of a collector; --report otlp sends to it.');
+  const option = `--report ${format}=${format === 'allure' ? 'DIR' : 'FILE'}`;
+  return target === '' ? { format, option } : { format, target, option };
+}
+
+/** Reads `junit=out.xml,json=-` and adds it to what came before, so that the option may be given several times. */
+const requestsIn = (value: string, before: readonly ReportRequest[] = []): readonly ReportRequest[] => [
+  ...before,
+  ...value
+    .split(',')
+    .filter((word) => word !== '')
+    .map(requestOf),
+];
+
+const shortForm = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
+  target === undefined ? [] : [{ format, target, option }];
+
+/** All that a command line asks for; the options of one format are short forms of `--report`. */
+export function requestedReports({ report = [], json, output, junit, summary, allure, timing }: ReportOptions): readonly ReportRequest[] {
+  return [
+    ...shortForm('json', json && '-', '--report json=FILE'),
+    ...shortForm(output === 'short' ? 'short' : 'text', output && '-', '--report text=FILE'),
+    ...shortForm('junit', junit, '--junit FILE'),
+    ...shortForm('markdown', summary, '--summary FILE'),
+    ...shortForm('allure', allure, '--allure DIR'),
+    // To stderr, beside the report.
+    ...(timing === undefined ? [] : [{ format: 'timing', option: '--report timing=FILE' } as const]),
+    ...report,
+  ];
+}
+
+/** Adds the options of every command that reports a run. */
+export function withReportOptions(command: Command): Command {
+  return command
+    .option(
+      '--report <formats>',
+      `reports to write, each FORMAT or FORMAT=FILE (- is stdout, http://... is sent to by PUT): ${outputFormats.join(', ')}; separated by commas`,
+      requestsIn,
+    )
+    .option('--json', 'print one JSON document on stdout instead of the report (--report json=-)')
+    .addOption(new Option('-o, --output <form>', 'short: at most 12 lines, for a ticket (--report short=-)').choices(['short', 'full']))
+    .option('--timing', 'also show where the time went: totals and the critical path (--report timing)')
+    .option('--all', 'the long report: every check, why any was skipped, every failed test with its command')
+    .option('--summary <file>', 'write the report as Markdown too, the cause first (--report markdown=FILE)')
+    .option('--baseline <record>', 'fail only for findings that this earlier run does not have; last-green: the newest that ended with 0')
+    .addOption(
+      new Option('--fail-on <severity>', 'lowest severity that makes the command exit 1').choices(['error', 'warning']).default('error'),
+    );
+}

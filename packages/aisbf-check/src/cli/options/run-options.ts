@@ -1,0 +1,150 @@
+import { join, resolve } from 'node:path';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import type { Allowance } from '../../model/effect.js';
+import type { ShardOf } from '../../probe/shard.js';
+import { messageOf } from '../../record/record-error.js';
+import { checkWritable, whyNotWritable } from '../output/writable.js';
+import type { Io } from '../process/io.js';
+import { proxyOption } from './proxy-option.js';
+import { type ReportOptions, withReportOptions } from './report-options.js';
+import { parseDuration } from './timeout.js';
+
+const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly Allowance[];
+
+const ALLOW_HELP = [
+  'side effects, separated by commas (default: only read)',
+  'spends: send short completions, which providers bill',
+  'mutates: write test rows and keys, then remove them',
+  'harm: also send what may put a provider into cooldown',
+].join('\n');
+
+/** Options of every command that asks a cluster. */
+export interface RunCommandOptions extends ReportOptions {
+  readonly cluster?: string;
+  readonly proxy?: string;
+  readonly allow?: readonly Allowance[];
+  readonly seed?: string;
+  readonly check?: readonly string[];
+  readonly skip?: readonly string[];
+  readonly node?: readonly string[];
+  readonly route?: readonly string[];
+  readonly identity?: readonly string[];
+  readonly spec?: readonly string[];
+  readonly tag?: readonly string[];
+  readonly record?: string;
+  /** The cluster file or run record that `gate` compares the cluster with. */
+  readonly against?: string;
+  readonly vantage?: string;
+  readonly shard?: ShardOf;
+  readonly first?: boolean | undefined;
+  readonly plan?: true;
+  readonly disambiguate?: boolean;
+  /** Milliseconds. */
+  readonly timeout?: number;
+}
+
+/** Splits `a,b` and adds it to what came before, so that an option may be given several times. */
+export const list = (value: string, before: readonly string[] = []): readonly string[] => [
+  ...before,
+  ...value.split(',').filter((word) => word !== ''),
+];
+
+/** The name of a spec may contain commas, so each use of the option gives one value. */
+const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+
+export function allowances(value: string, before: readonly Allowance[] = []): readonly Allowance[] {
+  const words = list(value).map((word) => {
+    const known = ALLOWANCES.find((allowance) => allowance === word);
+    if (known === undefined)
+      throw new InvalidArgumentError(`There is no '${word}'${didYouMean(word, ALLOWANCES)}; choose from ${ALLOWANCES.join(', ')}.`);
+    return known;
+  });
+  return [...before, ...words];
+}
+
+function shardIn(value: string): ShardOf {
+  const [, index = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(value)?.map(Number) ?? [];
+  if (index < 1 || index > of) throw new InvalidArgumentError(`'${value}' is not a valid shard: write 1/3, 2/3, 3/3.`);
+  return { index, of };
+}
+
+function vantageName(value: string): string {
+  if (!/^[\w.-]{1,40}$/.test(value))
+    throw new InvalidArgumentError(`'${value}' is not a valid name: use letters, digits, '.', '_' and '-', 40 at most.`);
+  return value;
+}
+
+/** What a run asks, and of whom. */
+export type SelectionOptions = Pick<
+  RunCommandOptions,
+  'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity' | 'spec' | 'tag'
+>;
+
+/** Adds the options that say what a run asks, and of whom. */
+export const withSelectionOptions = (command: Command): Command =>
+  command
+    .option('--cluster <file>', 'cluster file (default: $AISBF_CHECK_CLUSTER, else aisbf-check.yaml)')
+    .addOption(proxyOption())
+    .option('--allow <effects>', ALLOW_HELP, allowances)
+    .option('--check <ids>', 'only these checks', list)
+    .option('--skip <ids>', 'all checks but these', list)
+    .option('--node <ids>', 'only test cases of these nodes', list)
+    .option('--route <ids>', 'only test cases of these routes', list)
+    .option('--identity <ids>', 'only test cases of these identities', list)
+    .option('--spec <name>', 'only this spec, or the specs of this file (repeatable)', repeatable)
+    .option('--tag <tags>', 'only specs with one of these tags', list);
+
+/** Adds the options of a run. */
+export function withRunOptions(command: Command): Command {
+  return withSelectionOptions(withReportOptions(command))
+    .option('--seed <text>', 'seed for unique prompts and row names')
+    .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', vantageName)
+    .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
+    .option('--no-disambiguate', 'never repeat requests (default: at most 48 that only read)')
+    .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
+    .option(
+      '--timeout <duration>',
+      'end the run after 90s, 5m, 1h: what is left is skipped (default: by the plan, at least 5m)',
+      parseDuration,
+    )
+    .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)');
+}
+
+/** Lets a command take the cluster file as an argument, as `init` does. Its action finds it as the option `cluster`. */
+export const withClusterArgument = (command: Command): Command =>
+  command.argument('[file]', 'cluster file, the same as --cluster').hook('preAction', () => {
+    const [file] = command.args;
+    if (file === undefined) return;
+    const named: unknown = command.getOptionValue('cluster');
+    if (named !== undefined && named !== file) command.error(`error: two cluster files are named, '${file}' and '${named}'`);
+    command.setOptionValue('cluster', file);
+  });
+
+/** Adds the option to run a part only. Not for commands that keep or tell what came of a run: a part alone names no cause. */
+export const withShardOption = (command: Command): Command =>
+  command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', shardIn);
+
+/** Ends a run at its first finding. A shard names no cause, so it has none. */
+export const firstOption = (flag: '--first' | '--bail'): Option =>
+  new Option(flag, 'end the run at the first finding that fails it').conflicts('shard');
+
+/**
+ * Where the record of a run goes: as the person says, else a name of its own below `reports`; undefined, with a warning, where that cannot
+ * be written.
+ * @throws {OutputError} where a file that is named by hand cannot be written
+ */
+export function recordPath(option: string | undefined, cluster: Pick<Cluster, 'name'>, { cwd, now, stderr }: Io): string | undefined {
+  if (option !== undefined) {
+    const named = resolve(cwd, option);
+    checkWritable('run record', '--record FILE', named);
+    return named;
+  }
+  const safeName = cluster.name.replace(/[^A-Za-z0-9._-]+/g, '-');
+  const path = join(cwd, 'reports', `${safeName}-${now().toISOString().replace(/[:.]/g, '-')}.ndjson`);
+  const cause = whyNotWritable(path);
+  if (cause === undefined) return path;
+  stderr.write(`No run record is kept: ${messageOf(cause)}. Name a file that can be written with --record FILE.\n`);
+  return undefined;
+}

@@ -1,0 +1,29 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import { planRun } from '../../probe/plan.js';
+import { mostShards } from '../../probe/shard.js';
+import { selectionOf } from '../../run/run-checks.js';
+import { possibleContracts, type Selected } from '../cluster-run/select.js';
+import { UsageError } from '../process/exit-codes.js';
+import type { RunCommandOptions } from './run-options.js';
+
+/** @throws {UsageError} where a part of the run is asked for that could not be merged, or that would be empty */
+export function demandShard(cluster: Cluster, selected: Selected, { shard, seed }: Pick<RunCommandOptions, 'shard' | 'seed'>): void {
+  if (shard === undefined) return;
+  if (seed === undefined)
+    throw new UsageError(
+      'Failed to run a shard: --seed is missing. Please give all shards of a run the same seed, such as --seed "$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT".',
+    );
+  const most = Math.min(
+    ...possibleContracts(cluster).map((contract) => {
+      const ctx = { cluster, contract, seed };
+      return mostShards(
+        ctx,
+        planRun(selected.checks, ctx, selectionOf(selected), () => undefined),
+      );
+    }),
+  );
+  if (shard.of > most)
+    throw new UsageError(
+      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${most} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, most)}/${most}.`,
+    );
+}

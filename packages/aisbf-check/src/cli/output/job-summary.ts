@@ -1,0 +1,22 @@
+import { appendFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { runnable } from '../../model/runnable.js';
+import { messageOf } from '../../record/record-error.js';
+import type { Assessment } from '../../report/assessment.js';
+import { loadReporter } from '../../report/registry.js';
+import type { Io } from '../process/io.js';
+import { fileOf, type Outputs } from './outputs.js';
+
+/** Adds the report to the summary of a GitHub job, unless an option names that file. No one asked for it, so a failure is only a warning. */
+export async function writeJobSummary({ reports }: Outputs, assessment: Assessment, { env, cwd, stderr }: Io): Promise<void> {
+  const named = env['GITHUB_STEP_SUMMARY'];
+  if (!named) return;
+  const file = resolve(cwd, named);
+  if (reports.some((output) => fileOf(output) === file)) return;
+  const text = await (await loadReporter('markdown')).render(assessment, { color: false, all: false });
+  try {
+    await appendFile(file, runnable(text));
+  } catch (cause) {
+    stderr.write(`Failed to write the job summary: ${messageOf(cause)}. Please make the file writable, or unset GITHUB_STEP_SUMMARY.\n`);
+  }
+}

@@ -1,0 +1,40 @@
+import { runnable } from '../../model/runnable.js';
+import type { Assessment } from '../../report/assessment.js';
+import type { ReportContext } from '../../report/reporter.js';
+import { terminalText } from '../../report/terminal-text.js';
+import type { Io } from '../process/io.js';
+import { type Outputs, urlOf } from './outputs.js';
+import { shownAddress } from './report-address.js';
+
+/** Of the formats that a browser or a store treats otherwise than text. */
+const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', json: 'application/json', junit: 'application/xml' };
+
+/**
+ * Sends the reports that go to an address, by PUT: what a Pushgateway held of the run before is replaced. A report that is not accepted is a line
+ * on stderr and changes no exit code: whoever is down is not the cluster.
+ */
+export async function putReports(
+  { reports }: Outputs,
+  assessment: Assessment,
+  context: Pick<ReportContext, 'all' | 'sections'>,
+  { stderr, env }: Io,
+): Promise<void> {
+  const deliveries = reports.map(async (output) => {
+    const address = urlOf(output);
+    if (address === undefined) return;
+    // Most runs send no report, and start sooner without Node's HTTP client.
+    const { causeAndAdvice, sendRequest, startTimeLimit, withRetries } = await import('../../report/outbound/index.js');
+    const { reporter } = output;
+    const { id, title } = reporter;
+    const headers = { 'content-type': `${CONTENT_TYPES[id] ?? 'text/plain'}; charset=utf-8` };
+    const body = runnable(await reporter.render(assessment, { color: false, ...context }));
+    const limit = startTimeLimit();
+    try {
+      await withRetries(() => sendRequest(address, { method: 'PUT', headers, body }, { env, signal: limit.signal }), limit);
+    } catch (error) {
+      const why = causeAndAdvice(error, `check the address (--report ${id}=URL)`);
+      stderr.write(terminalText(`Failed to send the ${title} to ${shownAddress(address)}: ${why}.\n`));
+    }
+  });
+  await Promise.all(deliveries);
+}

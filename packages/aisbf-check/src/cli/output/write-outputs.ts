@@ -1,0 +1,83 @@
+import { appendFile } from 'node:fs/promises';
+import { dirname, relative, resolve } from 'node:path';
+import { runnable } from '../../model/runnable.js';
+import { makeFolder } from '../../record/make-folder.js';
+import { messageOf } from '../../record/record-error.js';
+import type { Assessment } from '../../report/assessment.js';
+import type { ReportContext } from '../../report/reporter.js';
+import { OutputError } from '../process/exit-codes.js';
+import { type Io, reportStyle } from '../process/io.js';
+import { checkAllureFolder } from './allure-folder.js';
+import { fileOf, type Outputs } from './outputs.js';
+import { replaceFile } from './replace-file.js';
+import { shortPath } from './short-path.js';
+import { checkWritable } from './writable.js';
+
+/** The one file that a GitHub step's own words share with ours. */
+const JOB_SUMMARY = 'GITHUB_STEP_SUMMARY';
+
+const folderInRepository = ({ cwd, env }: Io): string | undefined =>
+  env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
+
+/**
+ * Before any probe is sent: every file and folder must be writable, or a whole run would be for nothing.
+ * @throws {OutputError}
+ */
+export async function checkOutputs({ reports, allure }: Outputs): Promise<void> {
+  for (const output of reports) checkWritable(output.reporter.title, output.option, fileOf(output));
+  if (allure !== undefined) await checkAllureFolder(allure);
+}
+
+/**
+ * Writes the reports that go to files, making their folders.
+ * @throws {OutputError}
+ */
+export async function writeFiles(
+  { reports }: Outputs,
+  assessment: Assessment,
+  context: Pick<ReportContext, 'all' | 'sections'>,
+  io: Io,
+): Promise<void> {
+  const { cwd, env } = io;
+  const summary = env[JOB_SUMMARY] ? resolve(cwd, env[JOB_SUMMARY]) : undefined;
+  for (const output of reports) {
+    const file = fileOf(output);
+    if (file === undefined) continue;
+    const { reporter, option } = output;
+    const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
+    try {
+      makeFolder(dirname(file));
+      await (file === summary ? appendFile : replaceFile)(file, text);
+    } catch (cause) {
+      const why = messageOf(cause);
+      throw new OutputError(`Failed to write the ${reporter.title} ${file}: ${why}. Please name a file that can be written (${option}).`, {
+        cause,
+      });
+    }
+  }
+}
+
+/** Prints the reports that go to stderr and stdout. */
+export async function print({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
+  const context = { all, folderInRepository: folderInRepository(io) };
+  for (const { reporter, to } of reports) {
+    if (to === 'stderr') io.stderr.write(await reporter.render(assessment, { color: false, ...context }));
+    if (to === 'stdout') io.stdout.write(await reporter.render(assessment, { ...reportStyle(io), ...context }));
+  }
+}
+
+/** Sends the reports that go to services. The run has its result by then: what cannot be sent is said, and changes nothing. */
+export async function sendReports({ reports }: Outputs, assessment: Assessment, io: Io): Promise<void> {
+  for (const { reporter, to } of reports) {
+    if (to === 'service' && reporter.send !== undefined) io.stderr.write(`${await reporter.send(assessment).catch(messageOf)}\n`);
+  }
+}
+
+/** `JUnit report in reports/junit.xml, Allure results in allure`; empty where nothing went to a file. */
+export function writtenWords({ reports, allure }: Outputs, cwd: string): string {
+  const files = reports.flatMap((output) => {
+    const file = fileOf(output);
+    return file === undefined ? [] : [`${output.reporter.title} in ${shortPath(file, cwd)}`];
+  });
+  return [...files, ...(allure === undefined ? [] : [`Allure results in ${shortPath(allure, cwd)}`])].join(', ');
+}

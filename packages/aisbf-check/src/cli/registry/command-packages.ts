@@ -1,0 +1,44 @@
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { packageInfo } from '../../model/package-info.js';
+import type { CommandPackage } from './command-kit.js';
+import { NotInstalled, resolveFrom } from './not-installed.js';
+
+/** Packages that add commands, and what each command does: for `--help`, which does not load them. */
+const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'aisbf-check-lab': {
+    lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
+    reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test of it (needs aisbf-check-lab)',
+    score:
+      'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives (needs aisbf-check-lab)',
+  },
+  'aisbf-check-nightly': {
+    fleet: 'diagnose many clusters: one table, and each cause once for all clusters that have it (needs aisbf-check-nightly)',
+    history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky test cases (needs aisbf-check-nightly)',
+    nightly: 'diagnose, write an HTML report, add the run to the history, notify of what changed (needs aisbf-check-nightly)',
+    watch: 'probe again and again during an incident, and show what changes (needs aisbf-check-nightly)',
+  },
+};
+
+/** Names and lines of all commands that other packages add. */
+export const addedCommands: readonly (readonly [string, string])[] = Object.values(PACKAGES).flatMap((commands) =>
+  Object.entries(commands),
+);
+
+const isCommandPackage = (module: unknown): module is CommandPackage =>
+  typeof module === 'object' && module !== null && 'commands' in module && 'examine' in module;
+
+/**
+ * Loads the package that adds a command: the one beside this package, or that of the project that the command is run in.
+ * @returns undefined where no package adds it
+ * @throws {NotInstalled}
+ */
+export async function packageWith(command: string, cwd: string, wantedBy = command): Promise<CommandPackage | undefined> {
+  const name = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command))?.[0];
+  if (name === undefined) return undefined;
+  const file = resolveFrom(`${name}/commands`, [import.meta.url, pathToFileURL(join(cwd, 'package.json')).href]);
+  if (file === undefined) throw new NotInstalled(wantedBy, { [name]: packageInfo().version });
+  const module: unknown = await import(pathToFileURL(file).href);
+  if (isCommandPackage(module)) return module;
+  throw new Error(`Failed to load ${name}: ${file} has other exports. Please install it in the version of aisbf-check.`);
+}
