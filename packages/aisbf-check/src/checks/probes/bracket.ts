@@ -14,7 +14,10 @@ export interface BracketOptions {
   readonly teardown?: BracketRequest['teardown'];
 }
 
-/** A stimulus between reads. */
+/**
+ * Builds a bracket: one probe whose steps run in a fixed order to observe a side effect. The runner executes `setup`, reads `before`, sends
+ * the `stimuli` (the requests under test), reads `after`, and cleans up with `teardown`.
+ */
 export function bracketRequest({
   title,
   effect,
@@ -26,7 +29,7 @@ export function bracketRequest({
   after = [],
   teardown = [],
 }: BracketOptions): BracketRequest {
-  const parts = { setup, before, stimuli, after, teardown };
-  const beside = meanwhile.length === 0 ? {} : { meanwhile };
-  return { kind: 'bracket', key: bracketKey(title, parts), effect, factors, ...parts, ...beside };
+  const steps = { setup, before, stimuli, after, teardown };
+  const concurrentSteps = meanwhile.length === 0 ? {} : { meanwhile };
+  return { kind: 'bracket', key: bracketKey(title, steps), effect, factors, ...steps, ...concurrentSteps };
 }

@@ -15,44 +15,44 @@ export interface ChatOptions {
   readonly to: Destination;
   readonly identity: Identity;
   readonly model: ModelRef;
-  /** Every provider it may reach; undefined where that is not known. */
+  /** Every provider that the chat may reach, or undefined if they are unknown. */
   readonly providers: readonly string[] | undefined;
-  /** One of the contract's ways; left out: the one that follows from the identity's declared role. */
+  /** The endpoint and model name to send. Defaults to those that fit the identity's declared role. */
   readonly way?: ChatTarget;
   /** See {@link ChatHarm.sentinel}. */
   readonly sentinel?: string;
-  /** Tells apart chats that must not share a completion. */
+  /** Distinguishes chats that must not share a completion. */
   readonly nth?: number | string;
-  /** The destination whose prompt is repeated; left out: its own. */
+  /** Repeats the prompt that this other destination gets. By default each destination gets a different prompt. */
   readonly promptOf?: Destination;
-  /** Another chat's prompt, to be asked once more; left out: one of its own. */
+  /** Repeats the exact prompt of another chat. By default a unique prompt is generated. */
   readonly prompt?: string;
   /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
   readonly routePrompt?: string;
   readonly stream?: true;
   /** See {@link ChatHarm.mayEndEarly}. */
   readonly mayEndEarly?: true | undefined;
-  /** Where routes limit its time: a late answer is looked at twice. */
+  /** Repeats the chat once if its response exceeds the latency limit of its routes. */
   readonly lookTwice?: true;
 }
 
-/** Name of a user's own provider in harm rules: two users may use one id for two things. */
+/** Returns the name that the cooldown protection uses for a user's provider. Two users may give different providers the same id. */
 export const ownProvider = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
 
 export const modelName = (model: ModelRef): string =>
   model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;
 
-/** Unique to the run, and equal for equal (destination, identity, model, nth). */
+/** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
 export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
   const nonce = digest([ctx.seed, destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0], 20);
   return `aisbf-check ${nonce}: please answer with the one word ok.`;
 }
 
-/** A longer answer: one word comes in one piece, however it is passed on. */
+/** Streams need a longer response: a single word arrives in one chunk whether or not a proxy buffers it. */
 const STREAM_PROMPT = 'please count from one to twenty in words.';
 
-/** The unique prefix stays, so that no cache answers in place of the provider. */
-function reworded(prompt: string, { routePrompt, stream }: ChatOptions): string {
+/** Applies the route's prompt or the stream prompt. The unique prefix stays, so that no cache responds in place of the provider. */
+function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions): string {
   const words = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
   return words === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${words}`);
 }
@@ -64,13 +64,13 @@ export function harmKind(model: ModelRef): ChatHarm['kind'] {
   return model.kind === 'rotation' || model.kind === 'user-rotation' ? 'rotation' : 'autoselect';
 }
 
-/** Providers of a model that names its provider itself; undefined for rotations and autoselects. */
+/** Returns the provider that a direct model names, or undefined for rotations and autoselects. */
 export function ownCandidates(model: ModelRef, identity: Identity): readonly string[] | undefined {
   if (model.kind === 'provider') return [model.id];
   return model.kind === 'user-provider' ? [ownProvider(identity, model.id)] : undefined;
 }
 
-/** The declared routes that send a chat, by its model. There are as many chats as routes times nodes, so that none may look through all routes. */
+/** Indexes the declared routes by model name. There are routes x nodes chats, so a search of all routes for each chat would be too slow. */
 export const routesByModel = oncePer(
   ({ cluster, contract }: CheckContext): Readonly<Partial<Record<string, readonly Route[]>>> =>
     groupBy(cluster.routes, (route) => {
@@ -79,38 +79,38 @@ export const routesByModel = oncePer(
     }),
 );
 
-/** The longest time that any declared route accepts for that chat; undefined where none asks for it, or one of them says nothing. */
-function lateAfter(ctx: CheckContext, { identity, model }: Pick<ChatOptions, 'identity' | 'model'>): number | undefined {
-  const sending = (routesByModel(ctx)[modelName(model)] ?? []).filter((route) => route.identities.includes(identity.id));
-  const limits = sending.flatMap((route) => route.expect.maxLatencyMs ?? []);
-  return limits.length > 0 && limits.length === sending.length ? Math.max(...limits) : undefined;
+/** Returns the highest latency limit of the routes that send this chat. Undefined if no route sends it, or one of them has no limit. */
+function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions, 'identity' | 'model'>): number | undefined {
+  const routes = (routesByModel(ctx)[modelName(model)] ?? []).filter((route) => route.identities.includes(identity.id));
+  const limits = routes.flatMap((route) => route.expect.maxLatencyMs ?? []);
+  return limits.length > 0 && limits.length === routes.length ? Math.max(...limits) : undefined;
 }
 
 /**
- * THE chat request for (destination, identity, model): every check builds it here, so that one completion serves them all.
- * Undefined where the contract has no way for that identity to ask for that model. The temperature is left to its default.
+ * Builds the chat request for a destination, identity and model. Every check uses this function, so that they all share one completion.
+ * Returns undefined if the release has no endpoint where that identity can request that model. The temperature keeps its default.
  */
 export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpRequest | undefined {
   const { to, identity, model, nth, stream, lookTwice, ...others } = options;
   const target = options.way ?? ctx.contract.chatTarget(model, identity);
   if (target === undefined) return undefined;
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
-  const made = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
-  const prompt = options.prompt ?? reworded(promptFor(ctx, made), options);
+  const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
+  const prompt = options.prompt ?? withCustomPrompt(promptFor(ctx, promptOptions), options);
   const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
   const parts = { to, bearer, method: 'POST' as const, path: target.path, body };
   const variant = [options.promptOf === undefined ? [] : destinationName(options.promptOf), nth ?? []].flat().join(' ');
-  const lateAfterMs = lateAfter(ctx, options);
+  const lateAfterMs = latencyLimitMs(ctx, options);
   const again =
     lookTwice && lateAfterMs !== undefined
       ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...others })
       : undefined;
-  const named = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
+  const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
   return {
     kind: 'http',
     key: requestKey({ ...parts, ...omitUndefined({ nth }) }),
     effect: 'spends',
-    factors: { ...factorsOf(to, bearer), ...named, ...omitUndefined({ candidates: options.providers }) },
+    factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
     ...parts,
     chat: {
       kind: harmKind(model),
@@ -125,7 +125,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   };
 }
 
-/** What the response cache's key of such a chat is made of, below the prefix. */
+/** Returns the key of this chat in the response cache, without the Redis prefix. */
 export function cacheKeyOf(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>, endpoint: string): string {
   return ctx.contract.cacheKey({
     endpoint,

@@ -12,7 +12,7 @@ export interface ConvergenceOptions {
   readonly afterwards?: ConvergenceRequest['afterwards'];
 }
 
-/** Changes, and those who are to show them. */
+/** Builds a convergence probe: the runner makes each change in turn and polls the nodes until they show it, then cleans up. */
 export function convergenceRequest({
   title,
   effect,
@@ -22,6 +22,6 @@ export function convergenceRequest({
   teardown,
   afterwards = [],
 }: ConvergenceOptions): ConvergenceRequest {
-  const parts = { setup, changes, teardown };
-  return { kind: 'convergence', key: convergenceKey(title, parts), effect, factors, ...parts, afterwards };
+  const steps = { setup, changes, teardown };
+  return { kind: 'convergence', key: convergenceKey(title, steps), effect, factors, ...steps, afterwards };
 }

@@ -7,12 +7,12 @@ import { asNobody, factorsOf, toNode } from './http.js';
 
 const BALANCER: Destination = { kind: 'balancer' };
 
-/** The cookies of that account's login on that node. */
+/** Returns the name of the cookie jar that holds the account's session from that node. */
 const jarOf = (account: DashboardAccount, node: string): string => `${account.id}'s session from ${node}`;
 
 /**
- * The login form of a node, filled in. It changes nothing but what a node notes of every login (the time, and an old kind of password
- * hash is renewed), so it counts as a read.
+ * Builds the request that posts a node's dashboard login form. It counts as a read, because the node only does what it does at every login:
+ * it stores the time and upgrades an outdated password hash.
  */
 export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
   loginAt(ctx, toNode(node), account);
@@ -40,12 +40,15 @@ function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount):
 }
 
 /**
- * An address for documentation, which belongs to nobody: a node counts failed logins by name and by the first address in X-Forwarded-For, and
- * requests to one process through two addresses would be counted apart by where they come from.
+ * A reserved documentation address. A node counts failed logins by name and by the first address in X-Forwarded-For. Without a fixed value,
+ * logins that reach one process through two URLs could be counted separately.
  */
-const NOBODYS_ADDRESS = '192.0.2.1';
+const RESERVED_CLIENT_ADDRESS = '192.0.2.1';
 
-/** What shows how a process lists methods. On a connection of its own: a balancer at that address may lead it to another process. */
+/**
+ * Builds a request that shows in which order a process lists the allowed HTTP methods. It uses a new connection, because a balancer at
+ * the node's address may route it to another process.
+ */
 export function methodsRequest(ctx: CheckContext, node: string, nth: number): HttpRequest {
   const { path } = ctx.contract.dashboard.manyMethods;
   const parts = { to: toNode(node), bearer: asNobody, method: 'HEAD' as const, path, fresh: true };
@@ -53,8 +56,8 @@ export function methodsRequest(ctx: CheckContext, node: string, nth: number): Ht
 }
 
 /**
- * A login under a made-up name, which fails. The node forgets it within minutes and counts it for nobody else. It is no read: at any login a
- * released node removes expired sign-ups, and a system that watches logins may raise an alarm.
+ * Builds a failing login with a made-up name. The node forgets it within minutes, and no other account is affected. It does not count as a
+ * read: a node deletes expired sign-ups at every login, and login monitoring may raise an alarm.
  */
 export function failedLogin(ctx: CheckContext, node: string, name: string, nth: string): HttpRequest {
   const { login } = ctx.contract.dashboard;
@@ -64,19 +67,19 @@ export function failedLogin(ctx: CheckContext, node: string, name: string, nth: 
     method: 'POST' as const,
     path: login.path,
     form: { [login.username]: name, [login.password]: 'made-up' },
-    headers: { 'x-forwarded-for': NOBODYS_ADDRESS },
+    headers: { 'x-forwarded-for': RESERVED_CLIENT_ADDRESS },
   };
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'mutates', factors: factorsOf(parts.to, parts.bearer), ...parts };
 }
 
-/** The dashboard's probe of one node with the session that another gave. */
-export function sessionRequest(ctx: CheckContext, node: string, account: DashboardAccount, from: string): HttpRequest {
+/** Builds a dashboard request to `node` with the session cookie that `loginNode` issued. */
+export function sessionRequest(ctx: CheckContext, node: string, account: DashboardAccount, loginNode: string): HttpRequest {
   const parts = {
     to: toNode(node),
     bearer: asNobody,
     method: 'GET' as const,
     path: ctx.contract.dashboard.probe,
-    jar: jarOf(account, from),
+    jar: jarOf(account, loginNode),
   };
   return {
     kind: 'http',
@@ -87,7 +90,7 @@ export function sessionRequest(ctx: CheckContext, node: string, account: Dashboa
   };
 }
 
-/** The dashboard's probe through the balancer, on a new connection, with the cookies of {@link balancerLoginRequest}. */
+/** Builds a dashboard request through the balancer, on a new connection, with the cookies of {@link balancerLoginRequest}. */
 export function balancerSessionRequest(ctx: CheckContext, account: DashboardAccount, nth: number): HttpRequest {
   const jar = jarOf(account, destinationName(BALANCER));
   const parts = { to: BALANCER, bearer: asNobody, method: 'GET' as const, path: ctx.contract.dashboard.probe, jar, fresh: true };
@@ -95,24 +98,24 @@ export function balancerSessionRequest(ctx: CheckContext, account: DashboardAcco
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', factors, ...parts };
 }
 
-/** One thing that a person does on that node's dashboard after the login there. */
-function doneThere(
+/** Builds a request that changes something on a node's dashboard, with the session from that node. */
+function dashboardAction(
   account: DashboardAccount,
   node: string,
   parts: Pick<HttpRequest, 'method' | 'path' | 'body'>,
   nth?: string,
 ): HttpRequest {
-  const all = { to: toNode(node), bearer: asNobody, ...parts, jar: jarOf(account, node) };
+  const sessionParts = { to: toNode(node), bearer: asNobody, ...parts, jar: jarOf(account, node) };
   return {
     kind: 'http',
-    key: requestKey({ ...all, ...omitUndefined({ nth }) }),
+    key: requestKey({ ...sessionParts, ...omitUndefined({ nth }) }),
     effect: 'mutates',
-    factors: { ...factorsOf(all.to, all.bearer), identity: account.id },
-    ...all,
+    factors: { ...factorsOf(sessionParts.to, sessionParts.bearer), identity: account.id },
+    ...sessionParts,
   };
 }
 
-/** Saves a rotation of the account's user. */
+/** Builds the request that saves a rotation of the account's user. */
 export function saveRotation(
   { contract }: CheckContext,
   node: string,
@@ -121,13 +124,13 @@ export function saveRotation(
   config: unknown,
 ): HttpRequest {
   const { rotation } = contract.dashboard;
-  return doneThere(account, node, { method: 'POST', path: rotation.path, body: { [rotation.id]: id, [rotation.config]: config } });
+  return dashboardAction(account, node, { method: 'POST', path: rotation.path, body: { [rotation.id]: id, [rotation.config]: config } });
 }
 
-/** Takes a rotation of the account's user away. */
+/** Builds the request that deletes a rotation of the account's user. */
 export const removeRotation = ({ contract }: CheckContext, node: string, account: DashboardAccount, id: string): HttpRequest =>
-  doneThere(account, node, { method: 'DELETE', path: `${contract.dashboard.rotation.path}/${encodeURIComponent(id)}` });
+  dashboardAction(account, node, { method: 'DELETE', path: `${contract.dashboard.rotation.path}/${encodeURIComponent(id)}` });
 
-/** Makes the node forget what it keeps of the account's user. */
+/** Builds the request that makes a node drop its cached configuration of the account's user. */
 export const reloadRequest = ({ contract }: CheckContext, node: string, account: DashboardAccount, nth: string): HttpRequest =>
-  doneThere(account, node, { method: 'POST', path: contract.dashboard.reload, body: {} }, nth);
+  dashboardAction(account, node, { method: 'POST', path: contract.dashboard.reload, body: {} }, nth);

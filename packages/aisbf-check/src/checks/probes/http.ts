@@ -9,7 +9,7 @@ export const toNode = (id: string): Destination => ({ kind: 'node', id });
 export const asIdentity = (id: string): Bearer => ({ kind: 'identity', id });
 export const asNobody: Bearer = { kind: 'none' };
 
-/** Factors that follow from where a request goes and whose token it carries. */
+/** Returns the factors of a request: the attributes (node, identity and so on) with which the diagnosis correlates failures. */
 export function factorsOf(to: Destination, bearer: Bearer): Factors {
   return {
     ...(to.kind === 'node' ? { node: to.id, entry: 'direct' as const } : {}),
@@ -29,32 +29,29 @@ export interface GetOptions {
   readonly pauseMs?: number;
 }
 
-/**
- * Asked for again in each round and once more when it is judged, a request is the same one: there is a digest in its key, and thousands of
- * them in a large cluster.
- */
-const gets = oncePer((_: Cluster) => new Map<string, HttpRequest>());
+/** Caches GET requests. Checks build the same request many times, each key needs a digest, and a large cluster has thousands of them. */
+const getRequestCache = oncePer((_: Cluster) => new Map<string, HttpRequest>());
 
-const wordsOf = (named: Destination | Bearer): string =>
+const cacheNameOf = (named: Destination | Bearer): string =>
   'id' in named ? `${named.kind} ${named.id}` : 'name' in named ? `${named.kind} ${named.name}` : named.kind;
 
-/** A GET that changes nothing. */
+/** Builds a read-only GET probe. */
 export function getRequest(ctx: CheckContext, options: GetOptions): HttpRequest {
   const { to, bearer, path, nth, fresh, pauseMs } = options;
   const health = path === ctx.contract.endpoints.health.path;
-  const known = gets(ctx.cluster);
-  const name = `${wordsOf(to)}\n${wordsOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${health}\n${path}`;
-  const request = known.get(name);
-  if (request !== undefined) return request;
+  const cache = getRequestCache(ctx.cluster);
+  const name = `${cacheNameOf(to)}\n${cacheNameOf(bearer)}\n${typeof nth} ${nth}\n${fresh} ${pauseMs} ${health}\n${path}`;
+  const cached = cache.get(name);
+  if (cached !== undefined) return cached;
   const needsCache = Object.values(ctx.contract.endpoints).some((endpoint) => endpoint.needsCache === true && endpoint.path === path);
-  const made = makeGet(options, { ...(health ? { health } : {}), ...(needsCache ? { needsCache } : {}) });
-  known.set(name, made);
-  return made;
+  const created = makeGet(options, { ...(health ? { health } : {}), ...(needsCache ? { needsCache } : {}) });
+  cache.set(name, created);
+  return created;
 }
 
 function makeGet({ to, bearer, path, nth, fresh, pauseMs }: GetOptions, marks: Pick<HttpRequest, 'health' | 'needsCache'>): HttpRequest {
   const parts = { to, bearer, method: 'GET' as const, path };
-  const extra = { ...omitUndefined({ fresh, nth }) };
+  const extra = omitUndefined({ fresh, nth });
   return {
     kind: 'http',
     key: requestKey({ ...parts, ...extra }),
@@ -66,24 +63,24 @@ function makeGet({ to, bearer, path, nth, fresh, pauseMs }: GetOptions, marks: P
   };
 }
 
-/** The GET whose refusal tells whether a node knows a token. */
+/** Builds the GET whose response shows whether a node knows a token. */
 export function tokenProbe(ctx: CheckContext, to: Destination, bearer: Bearer): HttpRequest {
   return getRequest(ctx, { to, bearer, path: ctx.contract.endpoints[ctx.contract.tokenProbe].path });
 }
 
 /**
- * A chat with nothing in it: whoever is let in is told what it lacks, before anything is executed. It shows who may chat without a
- * completion, so it is a read.
+ * Builds a chat with an empty body. A node answers an authorized caller with a validation error before it calls any provider. That shows who
+ * may chat without spending a completion, so it counts as a read.
  */
-export function emptyChat(to: Destination, bearer: Bearer, path: string, own: Pick<GetOptions, 'fresh' | 'nth'> = {}): HttpRequest {
-  const { nth, ...fresh } = own;
+export function emptyChat(to: Destination, bearer: Bearer, path: string, options: Pick<GetOptions, 'fresh' | 'nth'> = {}): HttpRequest {
+  const { nth, ...fresh } = options;
   const parts = { to, bearer, method: 'POST' as const, path, body: {}, ...fresh };
-  return { kind: 'http', key: requestKey({ ...parts, ...own }), effect: 'read', factors: factorsOf(to, bearer), ...parts };
+  return { kind: 'http', key: requestKey({ ...parts, ...options }), effect: 'read', factors: factorsOf(to, bearer), ...parts };
 }
 
 /**
- * The same with so many bytes that mean nothing: what a chat lacks is told along with its whole body, so this asks for a long response. `nth`
- * tells the second from the first; it goes on a connection of its own.
+ * Builds an invalid chat with `bytes` of padding. The node's validation error repeats the whole body, so the response is long.
+ * @param nth marks a repetition, which uses a new connection
  */
 export function longResponse(to: Destination, bearer: Bearer, path: string, bytes: number, nth?: number): HttpRequest {
   const parts = { to, bearer, method: 'POST' as const, path, body: { padding: 'x'.repeat(bytes) } };

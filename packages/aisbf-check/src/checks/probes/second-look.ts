@@ -1,6 +1,6 @@
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** The chat to ask at once where this one was answered too late; undefined where one look is all it gets. */
+/** Returns the chat that confirms a slow response to `request`, or undefined if the request is not to be repeated. */
 export function secondLook(request: HttpRequest): HttpRequest | undefined {
   if (request.chat?.again === undefined) return undefined;
   const { again, ...chat } = request.chat;

@@ -7,7 +7,10 @@ export interface SqlOptions {
   readonly title: string;
   readonly sql: string;
   readonly params?: readonly SqlValue[];
-  /** The same as it was first asked: its results are found by that. Give it when you change the statement; left out, `sql` and `params` are that. */
+  /**
+   * The statement as it was first released, from which the key is derived. Pass it when you change a statement, so that results in stored
+   * records are still found. Defaults to `sql` and `params`.
+   */
   readonly asks?: Pick<SqlRequest, 'sql' | 'params'>;
   readonly account?: SqlRequest['account'];
   readonly effect?: Effect;
@@ -16,7 +19,7 @@ export interface SqlOptions {
   readonly fresh?: true;
 }
 
-/** One statement on the declared database. */
+/** Builds a probe that runs one statement on the declared database. */
 export function sqlRequest({
   title,
   sql,
@@ -42,5 +45,5 @@ export function sqlRequest({
 
 const TABLE = /\b(?:FROM|JOIN|INTO|UPDATE)\s+(?!information_schema\b)([a-z_]\w*)/gi;
 
-/** Tables that a statement of ours reads or writes, in the order in which it names them. */
+/** Returns the tables that one of this tool's statements reads or writes, in order of appearance. */
 export const tablesIn = (sql: string): readonly string[] => [...new Set([...sql.matchAll(TABLE)].map(([, table = '']) => table))];

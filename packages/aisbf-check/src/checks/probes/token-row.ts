@@ -4,11 +4,11 @@ import type { CheckContext } from '../core/check.js';
 import { type SqlOptions, sqlRequest } from './sql.js';
 
 /** Prefix of the rows that this tool creates. It also finds the leftovers of a killed run. */
-const MARK = 'aisbf-check probe';
+const DESCRIPTION_PREFIX = 'aisbf-check probe';
 const LEFTOVER_MINUTES = 10;
 
-const OWN_ROWS = 'user_id IN (SELECT id FROM users WHERE username = ?)';
-/** Far more than runs leave behind. */
+const BELONGS_TO_USER = 'user_id IN (SELECT id FROM users WHERE username = ?)';
+/** This limit is far above the number of rows that runs leave behind. */
 const MAX_ROWS = 1000;
 
 /** With `sql_safe_updates` a server refuses to change rows that it does not find by a key, unless the statement has a limit. */
@@ -16,36 +16,36 @@ const withLimit = ({ sql, params = [], ...options }: SqlOptions): SqlRequest =>
   sqlRequest({ ...options, params, sql: `${sql} LIMIT ${MAX_ROWS}`, asks: { sql, params } });
 const TABLE = 'user_api_tokens';
 
-/** A token row of a user that stands for a moment, and the statements on it. */
+/** The SQL statements that manage a canary row: a temporary API token that this tool inserts to see whether nodes accept it. */
 export interface TokenRow {
-  /** Name of the token, which is made up when it is first needed. */
+  /** The name by which probes refer to the token. Its value is generated at first use. */
   readonly ephemeral: string;
   readonly leftoversRemoved: SqlRequest;
   readonly putIn: SqlRequest;
   readonly isThere: SqlRequest;
-  /** `nth` tells apart switching that is done more than once. */
+  /** Returns the statement that enables (1) or disables (0) the token. */
   switched(active: 0 | 1): SqlRequest;
   readonly takenOut: SqlRequest;
 }
 
 /**
- * Scope mcp, so that the row is good for nothing else while it stands.
+ * Builds the statements for a canary token of a user. The token has the scope `mcp`, so that it is of no other use while it exists.
  *
- * @param check whose row it is
- * @param more tells the rows of one run apart
+ * @param check the id of the check that owns the row
+ * @param suffix distinguishes several rows of one run
  */
-export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: string, more = ''): TokenRow {
+export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: string, suffix = ''): TokenRow {
   const ephemeral = `${check} ${username}`;
-  const description = `${MARK} ${ctx.seed}${more}`;
+  const description = `${DESCRIPTION_PREFIX} ${ctx.seed}${suffix}`;
   const write = { account: 'write', effect: 'mutates' } as const;
-  const own = { params: [description, username] };
+  const rowFilter = { params: [description, username] };
   return {
     ephemeral,
     leftoversRemoved: withLimit({
       ...write,
       title: 'leftovers of killed runs removed',
-      sql: `DELETE FROM ${TABLE} WHERE description LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${OWN_ROWS}`,
-      params: [`${MARK} %`, username],
+      sql: `DELETE FROM ${TABLE} WHERE description LIKE ? AND created_at < NOW() - INTERVAL ${LEFTOVER_MINUTES} MINUTE AND ${BELONGS_TO_USER}`,
+      params: [`${DESCRIPTION_PREFIX} %`, username],
     }),
     putIn: sqlRequest({
       ...write,
@@ -56,21 +56,21 @@ export function tokenRow(ctx: CheckContext, { username = '' }: Identity, check: 
     isThere: sqlRequest({
       title: 'token row there',
       account: 'write',
-      sql: `SELECT COUNT(*) AS n FROM ${TABLE} WHERE description = ? AND ${OWN_ROWS}`,
-      ...own,
+      sql: `SELECT COUNT(*) AS n FROM ${TABLE} WHERE description = ? AND ${BELONGS_TO_USER}`,
+      ...rowFilter,
     }),
     switched: (active) =>
       withLimit({
         ...write,
         title: `token row switched ${active === 1 ? 'on' : 'off'}`,
-        sql: `UPDATE ${TABLE} SET is_active = ${active} WHERE description = ? AND ${OWN_ROWS}`,
-        ...own,
+        sql: `UPDATE ${TABLE} SET is_active = ${active} WHERE description = ? AND ${BELONGS_TO_USER}`,
+        ...rowFilter,
       }),
     takenOut: withLimit({
       ...write,
       title: 'token row taken out',
-      sql: `DELETE FROM ${TABLE} WHERE description = ? AND ${OWN_ROWS}`,
-      ...own,
+      sql: `DELETE FROM ${TABLE} WHERE description = ? AND ${BELONGS_TO_USER}`,
+      ...rowFilter,
     }),
   };
 }

@@ -8,7 +8,7 @@ import { rewritten } from '../../../testing/stored/store-responses.js';
 import type { StoreWatch } from '../../model/observation.js';
 import { redisHealth } from './check.js';
 
-/** The watch of Redis saw that, beside what it saw in the healthy lab. Of itself Redis says only what is given here. */
+/** Overrides what the Redis watch saw in the healthy record. INFO has only the fields given here. */
 const watching = (seen: Partial<StoreWatch>): readonly Edit[] => [
   rewritten(
     ({ kind }) => kind === 'redis',
@@ -30,7 +30,13 @@ const WRITES = { cell: '-/-/-/-/writes', code: 'writes-refused' };
 const KEYS = { cell: '-/-/-/-/keys', code: 'keys-vanish' };
 
 goesRed(redisHealth, [
-  { fault: 'full', record: 'redis-full', ...WRITES, data: { cause: 'full', refused: 240 }, stillGreen: ['-/-/-/-/latency'] },
+  {
+    fault: 'Redis is out of memory',
+    record: 'redis-full',
+    ...WRITES,
+    data: { cause: 'full', refused: 240 },
+    stillGreen: ['-/-/-/-/latency'],
+  },
   { fault: 'a Redis Cluster: a slot without a server', record: 'q12-redis-slots-unowned', ...WRITES, data: { cause: 'cluster' } },
   {
     fault: 'a Redis Cluster: a slot of another server',
@@ -38,22 +44,22 @@ goesRed(redisHealth, [
     data: { cause: 'cluster' },
     edits: watching(refused('MOVED 3999 127.0.0.1:6381')),
   },
-  { fault: 'a replica', record: 'redis-read-only', ...WRITES, data: { cause: 'read-only' } },
+  { fault: 'a read-only replica', record: 'redis-read-only', ...WRITES, data: { cause: 'read-only' } },
   {
-    fault: 'a reason that nobody foresaw',
+    fault: 'an unknown write error',
     ...WRITES,
     data: { cause: 'unknown', words: 'NOREPLICAS Not enough good replicas to write.' },
     edits: watching(refused('NOREPLICAS Not enough good replicas to write.')),
   },
   {
-    fault: 'full, by its own account where nothing may be written',
+    fault: 'INFO shows that Redis is full, in a read-only run',
     ...WRITES,
     data: { cause: 'full' },
     cluster: { allow: [] },
     edits: watching({ ...nothingTried, ...said(FULL, FULL) }),
   },
   {
-    fault: 'nothing may be written, and it says nothing',
+    fault: 'a read-only run in which INFO shows no problem',
     cell: '-/-/-/-/writes',
     status: 'not-evaluated',
     code: 'withheld',
@@ -61,14 +67,14 @@ goesRed(redisHealth, [
     edits: watching(nothingTried),
   },
   {
-    fault: 'our account is not let in: that says nothing of the nodes',
+    fault: 'Redis rejects the account of this tool',
     cell: '-/-/-/-/writes',
     status: 'not-applicable',
     code: 'not-permitted',
     edits: watching(refused('NOAUTH Authentication required.')),
   },
   {
-    fault: 'our account may not write',
+    fault: 'the account of this tool may not write',
     record: 'redis-read-only-account',
     cell: '-/-/-/-/writes',
     status: 'not-applicable',
@@ -77,36 +83,36 @@ goesRed(redisHealth, [
     stillGreen: ['-/-/-/-/latency'],
   },
   {
-    fault: 'our account may not write, and no chat left a key',
+    fault: 'the account of this tool may not write, and no chat left a key',
     cell: '-/-/-/-/keys',
     status: 'not-applicable',
     code: 'not-permitted',
     edits: watching({ ...refused(''), writes: { tried: 1, refused: 0, words: [] }, denied: ['SET'] }),
   },
-  { fault: 'deleted', ...KEYS, data: { cause: 'deleted', firstAfterMs: 290 }, edits: watching(gone) },
-  { fault: 'emptied', record: 'redis-emptied', ...KEYS, data: { cause: 'emptied', gone: 36 } },
-  { fault: 'evicted', record: 'redis-evicts', ...KEYS, data: { cause: 'evicted' } },
+  { fault: 'keys are deleted', ...KEYS, data: { cause: 'deleted', firstAfterMs: 290 }, edits: watching(gone) },
+  { fault: 'Redis is flushed', record: 'redis-emptied', ...KEYS, data: { cause: 'emptied', gone: 36 } },
+  { fault: 'keys are evicted', record: 'redis-evicts', ...KEYS, data: { cause: 'evicted' } },
   {
-    fault: 'restarted',
+    fault: 'Redis restarts and loses its keys',
     ...KEYS,
     data: { cause: 'restarted' },
     edits: watching({ ...gone, ...said({ run_id: 'a', flushes: '1' }, { run_id: 'b', flushes: '0' }) }),
   },
   {
-    fault: 'restarted again and again, with all keys kept',
+    fault: 'Redis restarts repeatedly and keeps its keys',
     cell: '-/-/-/-/latency',
     code: 'connection-lost',
     data: { refused: 9 },
     stillGreen: ['-/-/-/-/keys'],
     edits: watching({ lost: { times: 9, words: ['connect ECONNREFUSED'] } }),
   },
-  { fault: 'it pauses', record: 'redis-stalls', cell: '-/-/-/-/latency', code: 'responds-late' },
-  { fault: 'down', record: 'redis-down', cell: '-/-/-/-/latency', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'Redis pauses', record: 'redis-stalls', cell: '-/-/-/-/latency', code: 'responds-late' },
+  { fault: 'Redis is down', record: 'redis-down', cell: '-/-/-/-/latency', status: 'unknown', code: 'store-unreachable' },
 ]);
 
-test.each([0, 10_000])('late replies without a witness blame nobody, with %i ms to observe: this machine may be busy', (observeMs) => {
+test.each([0, 10_000])('slow replies without a concurrent control request are no failure (observeMs %i)', (observeMs) => {
   const cluster = { limits: { ...healthy().started.cluster.limits, observeMs } };
-  // Long after every other probe, so that none is under way beside them.
+  // The replies come long after every other probe, so that none overlaps them.
   const late = [600_000, 601_000, 602_000].map((sentMs) => ({ sentMs, tookMs: 700, blockedMs: 0 }));
   const { results } = rerun({ checks: [redisHealth], cluster, edits: watching({ late, replies: 50 }) });
   expect(results.get('redis-health/-/-/-/-/latency')).toMatchObject({ status: 'pass', data: { late: 3 } });
@@ -115,7 +121,7 @@ test.each([0, 10_000])('late replies without a witness blame nobody, with %i ms 
 test.each([
   ['every write', 9, false],
   ['some writes', 4, true],
-])('a Redis is watched a second time only if it refuses some writes and not all: %s', (_, times, isWatchedAgain) => {
+])('watches Redis a second time only if it rejects some writes but not all: %s', (_, times, isWatchedAgain) => {
   const edits = watching({ writes: { tried: 9, refused: times, words: ['READONLY'] }, looks: [[0, 1, 'writes', true]] });
   expect(rerun({ checks: [redisHealth], edits }).sent.some(({ kind }) => kind === 'http')).toBe(isWatchedAgain);
 });

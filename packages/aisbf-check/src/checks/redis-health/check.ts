@@ -8,13 +8,14 @@ import { MAX_CONTROLS } from './watch.js';
 import { judgeWrites } from './writes.js';
 
 const CHECK = 'redis-health';
-/** To begin, to add canary keys, to see what came of it, four times, and a last control. */
-const LOOKS = 7;
+/** The watch needs up to 7 requests: the start, the canary keys, 4 reads of its results, and a final control. */
+const MAX_WATCH_REQUESTS = 7;
 
 const JUDGES = { writes: judgeWrites, keys: judgeKeeping, latency: judgeLatency } as const;
 
 const isPart = (part: string | undefined): part is keyof typeof JUDGES => part !== undefined && part in JUDGES;
 
+/** Checks the shared Redis. Its 3 test cases share one watch: a background task that polls Redis throughout the run. */
 export const redisHealth: Check<RedisHealthKind> = defineCheck({
   id: CHECK,
   title: 'the shared Redis accepts writes, keeps its keys and responds in time',
@@ -24,7 +25,7 @@ export const redisHealth: Check<RedisHealthKind> = defineCheck({
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
   needs: () => [['mutates']],
   cells: () => Object.keys(JUDGES).map((part) => ({ check: CHECK, part })),
-  worstCase: () => ({ requests: LOOKS + MAX_CONTROLS + MAX_ENTRIES, completions: 0 }),
+  worstCase: () => ({ requests: MAX_WATCH_REQUESTS + MAX_CONTROLS + MAX_ENTRIES, completions: 0 }),
   sharesCost: () => 'watch',
   *judge({ part }, ctx) {
     if (!isPart(part)) return unknown('inconclusive', 'there is no such part', [], { because: 'not-declared' });

@@ -11,14 +11,14 @@ export interface Entry {
 
 const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ? op.key : undefined);
 
-/** Entries that chats of this run left in Redis, each once. */
+/** Returns the cache entries that this run's chats were seen to write to Redis, without duplicates. */
 export function entriesIn(responses: Responses): readonly Entry[] {
   const entries = new Map<string, Entry>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
     if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     for (const [index, { outcome: read }] of outcome.answer.after.entries()) {
-      const asked = request.after[index]?.read;
-      const key = asked?.kind === 'redis' ? keyOf(asked) : undefined;
+      const readRequest = request.after[index]?.read;
+      const key = readRequest?.kind === 'redis' ? keyOf(readRequest) : undefined;
       const ttl = read.kind === 'answered' && read.answer.kind === 'redis' ? read.answer.ttl : undefined;
       const seenMs = atMs + durationMs;
       if (key !== undefined && ttl !== undefined && ttl > 0) entries.set(key, { key, seenMs, expiresMs: seenMs + ttl * 1000 });

@@ -1,27 +1,32 @@
 import type { PatternName } from '../../model/pattern-name.js';
 
-/** What `redis-health` says of the shared Redis. */
+/** The result codes and data of the check `redis-health`. */
 export interface RedisHealthKind {
   readonly code: 'writes-refused' | 'keys-vanish' | 'responds-late' | 'connection-lost' | 'not-permitted';
   readonly data: {
-    /** Why it refuses writes, or how keys are lost, as far as it is known. */
+    /** Why Redis rejects writes or loses keys, as far as it is known. */
     readonly cause: WriteRefusal | KeyLoss;
-    /** In its own words. */
+    /** The error messages or INFO fields from Redis. */
     readonly words: string;
+    /** The number of attempted writes or connections, and how many of them failed. */
     readonly tried: number;
     readonly refused: number;
-    /** Keys that were gone before they expired, and how soon the first was. */
+    /** The number of keys that vanished before they expired, and how soon the first one did. */
     readonly gone: number;
     readonly firstAfterMs: number;
-    /** Replies that came late, of all; the slowest and the usual one; how long nodes took for something else meanwhile. */
+    /** The number of slow replies. */
     readonly late: number;
+    /** The pattern of the delay: constantly slow, or with pauses. */
     readonly delay: PatternName;
+    /** The number of all replies, and their longest and median duration. */
     readonly replies: number;
     readonly longestMs: number;
     readonly medianMs: number;
+    /** The median duration of the requests that completed during a slow reply and need no Redis. */
     readonly othersMs: number;
-    /** Chats through nodes that met a late reply, and all others. */
+    /** The median duration of the chats that overlapped a slow reply (`met`), and of all other chats. */
     readonly chatsMs: { readonly met: number; readonly others: number };
+    /** How long Redis was watched. */
     readonly forMs: number;
     /** Commands that the account in `redis.url` may not send. */
     readonly denied: readonly string[];

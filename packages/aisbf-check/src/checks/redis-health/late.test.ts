@@ -16,7 +16,7 @@ const chat = (nth: number) => ({
   chat: { kind: 'direct' as const, providers: ['a'] },
 });
 
-/** Requests that got a 200: when each was sent, and how long it took. */
+/** Builds successful requests from their start times and durations. */
 function responses(...times: readonly (readonly [question: HttpRequest, atMs: number, durationMs: number])[]): Responses {
   const all = times.map(
     ([question, atMs, durationMs]): Observation => ({
@@ -43,7 +43,7 @@ const watch = (late: StoreWatch['late']): StoreWatch => ({
   canaries: { written: 0, gone: 0, goneAfterMs: [] },
 });
 
-test('a reply is late by what it took beyond the time for which this process was blocked', () => {
+test('subtracts the time for which this process was blocked from the duration of a reply', () => {
   const replies = [
     { sentMs: 100, tookMs: 700, blockedMs: 5 },
     { sentMs: 900, tookMs: 700, blockedMs: 650 },
@@ -52,19 +52,19 @@ test('a reply is late by what it took beyond the time for which this process was
   expect(lateReplies(watch(replies), 1000)).toEqual([{ fromMs: 1100, toMs: 1800 }]);
 });
 
-test('it counts where a node was asked and answered meanwhile, and not where that took as long', () => {
+test('counts a slow reply as proven if a node responded meanwhile, but not if the node was as slow', () => {
   const seen = responses([page(1), 1200, 8], [page(2), 3050, 600]);
   const late = [1000, 3000, 5000].map((fromMs) => ({ fromMs, toMs: fromMs + 700 }));
   expect(compare(late, seen)).toEqual({ proven: [late[0]], refuted: [], othersMs: 8 });
 });
 
-test('a chat that completes meanwhile needed no Redis that is late: the link from here is', () => {
+test('attributes a slow reply to the link from this machine if a chat completed meanwhile', () => {
   const seen = responses([chat(1), 1200, 90]);
   const late = [{ fromMs: 1000, toMs: 1700 }];
   expect(compare(late, seen).refuted).toEqual(late);
 });
 
-test('chats that met a late reply are compared with all others', () => {
+test('compares chats that overlapped a slow reply with all other chats', () => {
   const seen = responses([chat(1), 1100, 750], [chat(2), 2500, 40]);
   expect(chatTimes([{ fromMs: 1000, toMs: 1700 }], seen)).toEqual({ met: 750, others: 40 });
   expect(chatTimes([], seen)).toBeUndefined();

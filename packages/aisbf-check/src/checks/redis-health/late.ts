@@ -7,26 +7,27 @@ import type { Responses } from '../core/judging.js';
 
 /** Later than this is late for a store beside its nodes; a chat takes several of its replies. */
 export const LATE_MS = 150;
-/** Clocks of requests and of the watch are read some milliseconds apart. */
+/** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;
 
-/** The first looks read no key. */
-const UNLIKE_LOOKS = 3;
+/** The first polls of a watch read no key, so they are not comparable with the later ones. */
+const WARM_UP_POLLS = 3;
 
+/** The time span of a slow reply from Redis. */
 export type Late = Span;
 
-/** Replies that came late, and not because this process was blocked. */
+/** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
 export const lateReplies = ({ late }: StoreWatch, beganMs: number): readonly Late[] =>
   late
     .filter(({ tookMs, blockedMs }) => tookMs - blockedMs >= LATE_MS)
     .map(({ sentMs, tookMs }) => ({ fromMs: beganMs + sentMs, toMs: beganMs + sentMs + tookMs }));
 
-const timeOf = ({ atMs, durationMs }: Observation): Late => ({ fromMs: atMs, toMs: atMs + durationMs });
+const spanOf = ({ atMs, durationMs }: Observation): Late => ({ fromMs: atMs, toMs: atMs + durationMs });
 
-const isWithin = (one: Late, other: Late): boolean => one.fromMs >= other.fromMs - SLACK_MS && one.toMs <= other.toMs - SLACK_MS;
-const meets = (one: Late, other: Late): boolean => one.fromMs < other.toMs && one.toMs > other.fromMs;
+const isWithin = (inner: Late, outer: Late): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
+const overlaps = (one: Late, other: Late): boolean => one.fromMs < other.toMs && one.toMs > other.fromMs;
 
-/** Nodes' pages that need no Redis, and whatever MySQL said: they show that this machine and its network were well. */
+/** Whether a request is a control: a SQL statement or a node's page that needs no Redis. It shows that this machine and its network were fine. */
 const isControl = ({ question: request, outcome }: Observation): boolean =>
   outcome.kind === 'answered' &&
   (request.kind === 'sql' ||
@@ -39,13 +40,13 @@ const isChat = ({ question: request, outcome }: Observation): boolean =>
   outcome.answer.kind === 'http' &&
   outcome.answer.status === 200;
 
-/** Late replies of Redis, held against what else was under way. */
+/** The slow replies of Redis, compared with the other requests that were in flight. */
 export interface Compared {
-  /** Something else was sent and answered while Redis kept silent, and in less than half of the time. */
+  /** The replies during which a control was sent and completed, in less than half the time. */
   readonly proven: readonly Late[];
-  /** A whole chat completed meanwhile: nodes did not wait, so it is the link from here. */
+  /** The replies during which a whole chat completed. The nodes did not wait for Redis, so the link from this machine was slow. */
   readonly refuted: readonly Late[];
-  /** How long the controls took that prove it. */
+  /** The median duration of the controls during the slow replies. */
   readonly othersMs: number;
 }
 
@@ -53,40 +54,45 @@ const median = (values: readonly number[]): number => values.toSorted((a, b) => 
 
 export function compare(late: readonly Late[], responses: Responses): Compared {
   const all = [...responses.all()];
-  const controls = all.filter(isControl).map(timeOf);
-  const chats = all.filter(isChat).map(timeOf);
-  const beside = late.map((one) => controls.filter((control) => isWithin(control, one) && lengthOf(control) * 2 <= lengthOf(one)));
+  const controls = all.filter(isControl).map(spanOf);
+  const chats = all.filter(isChat).map(spanOf);
+  const controlsPerReply = late.map((one) =>
+    controls.filter((control) => isWithin(control, one) && lengthOf(control) * 2 <= lengthOf(one)),
+  );
   return {
     proven: pausesOf(late, controls, { lateMs: LATE_MS }).late,
     refuted: late.filter((one) => chats.some((chat) => isWithin(chat, one))),
-    othersMs: Math.round(median(beside.flat().map(lengthOf))),
+    othersMs: Math.round(median(controlsPerReply.flat().map(lengthOf))),
   };
 }
 
-/** How long chats took that met a late reply, and all others; undefined where either are missing. */
+/** Returns the median duration of the chats that overlapped a slow reply (`met`) and of the others. Undefined if either group is empty. */
 export function chatTimes(late: readonly Late[], responses: Responses): { readonly met: number; readonly others: number } | undefined {
-  const chats = [...responses.all()].filter(isChat).map(timeOf);
-  const met = chats.filter((chat) => late.some((one) => meets(chat, one)));
+  const chats = [...responses.all()].filter(isChat).map(spanOf);
+  const met = chats.filter((chat) => late.some((one) => overlaps(chat, one)));
   const others = chats.filter((chat) => !met.includes(chat));
   if (met.length === 0 || others.length === 0) return undefined;
   return { met: Math.round(median(met.map(lengthOf))), others: Math.round(median(others.map(lengthOf))) };
 }
 
-/** In all, and in the later looks alone: with fewer it may be chance. */
+/** The number of proven slow replies that rules out chance: in total, and during the confirmation period alone. */
 const MIN_PROVEN = 3;
-const MIN_AGAIN = 2;
+const MIN_CONFIRMED = 2;
 
-/** @param again those of the late replies that came when Redis and nodes were looked at side by side */
-export function isProvenLate(late: readonly Late[], again: readonly Late[], responses: Responses): boolean {
+/**
+ * Whether the slow replies are proven to be caused by Redis.
+ * @param confirming the slow replies of the confirmation period, in which Redis and the nodes were polled side by side
+ */
+export function isProvenLate(late: readonly Late[], confirming: readonly Late[], responses: Responses): boolean {
   const { proven, refuted } = compare(late, responses);
-  // Long pauses may be too rare for two in one look.
-  const leastAgain = proven.filter((one) => lengthOf(one) >= PAUSE_MS).length > MIN_PROVEN ? 1 : MIN_AGAIN;
-  return proven.length >= MIN_PROVEN && compare(again, responses).proven.length >= leastAgain && refuted.length * 2 < proven.length;
+  // Long pauses may be too rare to occur twice in one confirmation period.
+  const minConfirmed = proven.filter((one) => lengthOf(one) >= PAUSE_MS).length > MIN_PROVEN ? 1 : MIN_CONFIRMED;
+  return proven.length >= MIN_PROVEN && compare(confirming, responses).proven.length >= minConfirmed && refuted.length * 2 < proven.length;
 }
 
-/** Whether nearly all looks of one kind were late, so that it is slow and does not pause. */
-export function isSlow({ looks = [], medianMs, replies }: StoreWatch, late: readonly Late[]): boolean {
-  const kinds = Object.values(groupBy(looks, ([, , kind]) => kind)).filter(({ length }) => length > UNLIKE_LOOKS);
-  const isOfKind = kinds.some((own) => own.filter(([, tookMs]) => tookMs >= LATE_MS).length >= NEARLY_ALL * own.length);
-  return isOfKind || (medianMs >= LATE_MS && late.length >= NEARLY_ALL * (replies - UNLIKE_LOOKS));
+/** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
+export function isSlow({ looks: polls = [], medianMs, replies }: StoreWatch, late: readonly Late[]): boolean {
+  const pollsByKind = Object.values(groupBy(polls, ([, , kind]) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
+  const isAnyKindSlow = pollsByKind.some((group) => group.filter(([, tookMs]) => tookMs >= LATE_MS).length >= NEARLY_ALL * group.length);
+  return isAnyKindSlow || (medianMs >= LATE_MS && late.length >= NEARLY_ALL * (replies - WARM_UP_POLLS));
 }

@@ -9,20 +9,21 @@ import type { RedisHealthKind } from './kind.js';
 import { chatTimes, compare, isProvenLate, isSlow } from './late.js';
 import { watched } from './watch.js';
 
-/** A failover closes each connection once. */
-const MIN_LOST = 3;
+/** A failover closes each connection once, so fewer lost connections are not a failure. */
+const MIN_LOST_CONNECTIONS = 3;
 
+/** Whether the last 2 polls of Redis (`looks`) failed. */
 const hasStopped = ({ looks = [] }: StoreWatch): boolean => looks.length > 1 && looks.slice(-2).every(([, , , failed]) => failed);
 
 /**
- * Whether the shared Redis responds, and in time. It is late only where something else was answered at the same time, again and again, and no chat
- * completed meanwhile: a busy machine, and a slow link from here, are nobody's fault.
+ * Judges whether the shared Redis responds in time. It counts as slow only if other requests repeatedly completed during its slow replies,
+ * and chats did not. That rules out a busy machine and a slow link from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   const { watch, late, again, responses, evidence } = yield* watched(ctx, undefined);
   const { replies, medianMs, forMs } = watch;
   const { times, words } = watch.lost;
-  if (times >= MIN_LOST) {
+  if (times >= MIN_LOST_CONNECTIONS) {
     const reason = `Redis refused or closed ${times} connections: ${words.join('; ')}`;
     return fail('connection-lost', reason, evidence, { words: words.join('; '), tried: times + replies, refused: times, forMs });
   }
@@ -30,15 +31,15 @@ export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealth
   const data = { late: late.length, replies, medianMs, longestMs, forMs };
   if (isProvenLate(late, again ?? [], responses)) {
     const chatsMs = chatTimes(late, responses);
-    const reason = `${late.length} of ${replies} replies of Redis came late, after up to ${longestMs} ms`;
+    const reason = `${late.length} of ${replies} replies from Redis were slow, taking up to ${longestMs} ms`;
     return fail('responds-late', reason, evidence, {
       ...data,
-      // Replies that never came have the pattern of failures.
+      // If Redis stopped replying, the pattern is one of failures and not of delays.
       ...(hasStopped(watch) ? {} : { delay: isSlow(watch, late) ? 'slow' : 'pauses' }),
       othersMs: compare(late, responses).othersMs,
       ...omitUndefined({ chatsMs }),
     });
   }
-  const others = late.length === 0 ? '' : `; ${late.length} came late, as others did or by chance`;
-  return pass(`Redis responded within ${medianMs} ms for ${forMs} ms${others}`, evidence, data);
+  const note = late.length === 0 ? '' : `; ${late.length} replies were slow, but Redis was not shown to be the cause`;
+  return pass(`Redis responded within ${medianMs} ms for ${forMs} ms${note}`, evidence, data);
 }

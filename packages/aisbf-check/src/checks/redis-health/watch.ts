@@ -13,123 +13,128 @@ import { redisRequest } from '../probes/redis.js';
 import { mayRepeat } from '../scenarios/repeated-reads.js';
 import { isProvenLate, type Late, lateReplies } from './late.js';
 
-/** A short run is watched for so long at least. */
-const MIN_MS = 500;
-/** Where replies came late, Redis and nodes are looked at side by side for so long, when nothing else is under way. */
-const SECOND_LOOK_MS = 7_000;
-/** As earlier versions asked for it. */
-const FIRST_ASKED = { name: 'watched', afterMs: 4_000 } as const;
-const NODE_EVERY_MS = 200;
-/** One late reply is chance. */
-const WORTH_A_SECOND_LOOK = 2;
+// The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` reads what
+// it has seen so far.
 
-/** Requests to nodes that a second look takes. */
-const CONTROLS = SECOND_LOOK_MS / NODE_EVERY_MS;
-/** Those of a second and a third look. */
+/** Redis is watched for at least this long, even in a short run. */
+const MIN_WATCH_MS = 500;
+/** After slow replies, Redis and the nodes are polled side by side for this long, while nothing else is in flight. */
+const CONFIRMATION_MS = 7_000;
+/** The confirmation as earlier versions requested it. The probe's key is still derived from it, so that stored records match. */
+const ORIGINAL_CONFIRMATION = { name: 'watched', afterMs: 4_000 } as const;
+const CONTROL_INTERVAL_MS = 200;
+/** A single slow reply may be chance. */
+const MIN_LATE_TO_CONFIRM = 2;
+
+/** The number of control requests to the nodes in one confirmation period. */
+const CONTROLS = CONFIRMATION_MS / CONTROL_INTERVAL_MS;
+/** There are at most 2 confirmation periods. */
 export const MAX_CONTROLS = 2 * CONTROLS;
 
 export const watchRequest = (): RedisRequest => redisRequest({ name: 'watch' });
 
-/** The same with keys of our own under the prefixes of the nodes, so that whoever deletes those deletes ours too. */
+/** Makes the watch also write canary keys. They use the nodes' prefixes, so whatever deletes the nodes' keys deletes them too. */
 export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisRequest =>
   redisRequest({
     name: 'watch',
     canariesUnder: [...new Set([redis?.responsePrefix, redis?.cachePrefix].filter((prefix) => prefix !== undefined))],
   });
 
-/** All that was seen of Redis by the end of a run. */
+/** Everything that the watch has seen by the end of a run. */
 export interface Watched {
   readonly watch: StoreWatch;
   readonly late: readonly Late[];
-  /** Those of the second look; undefined where there was no need for one. */
+  /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
   readonly again: readonly Late[] | undefined;
   readonly responses: Responses;
   readonly evidence: readonly string[];
 }
 
-/** The root page needs no store. */
-function controls(ctx: CheckContext, first = 0): readonly HttpRequest[] {
+/** Builds the control requests of a confirmation period. They get the root page, which needs neither Redis nor MySQL. */
+function controlRequests(ctx: CheckContext, first = 0): readonly HttpRequest[] {
   const nodes = probedNodes(ctx.cluster);
   const { path } = ctx.contract.endpoints.root;
   return Array.from({ length: CONTROLS }, (_, nth) => {
     const to = toNode(nodes[nth % nodes.length]?.id ?? '');
     return {
-      ...getRequest(ctx, { to, bearer: asNobody, path, nth: `beside-redis-${first + nth}`, pauseMs: nth * NODE_EVERY_MS }),
+      ...getRequest(ctx, { to, bearer: asNobody, path, nth: `beside-redis-${first + nth}`, pauseMs: nth * CONTROL_INTERVAL_MS }),
       isOptional: true,
     };
   });
 }
 
 function watchIn({ outcome, question }: Observation): StoreWatch {
-  const unanswered = withoutResponse(question, outcome);
-  if (unanswered !== undefined) end(unanswered);
+  const noResponse = withoutResponse(question, outcome);
+  if (noResponse !== undefined) end(noResponse);
   const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
   return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
 }
 
-/** One long pause, or failures among successes: a run that observes its cluster has the time to see whether they return. */
-function isUnsettled(ctx: CheckContext, { looks = [], writes }: StoreWatch, late: readonly Late[]): boolean {
-  if (!mayRepeat(ctx) || looks.length === 0) return false;
+/** Whether one long pause or intermittent failures need confirmation. That is done only in a run that may repeat reads. */
+function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, late: readonly Late[]): boolean {
+  if (!mayRepeat(ctx) || polls.length === 0) return false;
   const refusesAll = writes.refused > 0 && writes.refused === writes.tried;
-  return late.some((one) => lengthOf(one) >= PAUSE_MS) || looks.some(([, , kind, failed]) => failed && !(refusesAll && kind === 'writes'));
+  return late.some((one) => lengthOf(one) >= PAUSE_MS) || polls.some(([, , kind, failed]) => failed && !(refusesAll && kind === 'writes'));
 }
 
-/** Long pauses that are some seconds apart show once or twice in a look, which is too few. */
-function* thirdLook(ctx: CheckContext, all: readonly Late[], again: readonly Late[]): Judging<Observation | undefined> {
-  if (!mayRepeat(ctx) || !again.some((one) => lengthOf(one) >= PAUSE_MS) || isProvenLate(all, again, yield* afterAll())) return undefined;
-  const look: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: SECOND_LOOK_MS }, 'a third time'), isOptional: true };
-  const [observation] = yield* observeAll([look, ...controls(ctx, CONTROLS)]);
+/** Runs a second confirmation period if needed. Long pauses that are seconds apart occur only once or twice in one period, which is too few. */
+function* confirmAgain(ctx: CheckContext, late: readonly Late[], confirming: readonly Late[]): Judging<Observation | undefined> {
+  if (!mayRepeat(ctx) || !confirming.some((one) => lengthOf(one) >= PAUSE_MS) || isProvenLate(late, confirming, yield* afterAll()))
+    return undefined;
+  const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'a third time'), isOptional: true };
+  const [observation] = yield* observeAll([request, ...controlRequests(ctx, CONTROLS)]);
   return observation?.outcome.kind === 'answered' ? observation : undefined;
 }
 
-/** Starts the watch. Ends the test case where Redis gives no reply. */
+/** Starts the watch. Ends the test case if Redis does not respond. */
 function* beginWatch(ctx: CheckContext): Judging<Observation> {
   const begin = watchRequest();
   const began = yield* observe(begin);
-  const unanswered = withoutResponse(begin, began.outcome);
-  if (unanswered !== undefined) end(unanswered);
+  const noResponse = withoutResponse(begin, began.outcome);
+  if (noResponse !== undefined) end(noResponse);
   if (allowed(ctx, 'mutates')) yield* observe(canaryRequest(ctx));
   return began;
 }
 
-/** What the watch has seen before the run's chats; undefined where it writes no canary key. */
+/** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
 export function* watchedSoFar(ctx: CheckContext): Judging<Pick<Watched, 'watch' | 'evidence'> | undefined> {
   if (!mayRepeat(ctx) || !allowed(ctx, 'mutates')) return undefined;
   yield* beginWatch(ctx);
-  const look: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
-  const observation = yield* observe(look);
-  return observation.outcome.kind === 'answered' ? { watch: watchIn(observation), evidence: [look.key] } : undefined;
+  const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
+  const observation = yield* observe(request);
+  return observation.outcome.kind === 'answered' ? { watch: watchIn(observation), evidence: [request.key] } : undefined;
 }
 
-/** Watches Redis beside everything that the run sends. Ends the test case where it gives no reply. */
+/** Watches Redis until all other probes of the run are done, and reads the results (`first`). Ends the test case if Redis does not respond. */
 export function* firstLook(
   ctx: CheckContext,
 ): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
   const began = yield* beginWatch(ctx);
   const responses = yield* afterAll();
-  const look = redisRequest({ name: 'watched', afterMs: MIN_MS });
+  const look = redisRequest({ name: 'watched', afterMs: MIN_WATCH_MS });
   return { began, look, responses, first: watchIn(yield* observe(look)) };
 }
 
-/** The same until the run ends, and once more where it seemed late. */
+/** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
 export const watched = shared(
   () => '',
   function* (ctx, _: undefined): Judging<Watched> {
     const { began, look, first } = yield* firstLook(ctx);
     const late = lateReplies(first, began.atMs);
-    if (late.length < WORTH_A_SECOND_LOOK && !isUnsettled(ctx, first, late))
+    if (late.length < MIN_LATE_TO_CONFIRM && !needsConfirmation(ctx, first, late))
       return { watch: first, late, again: undefined, responses: yield* afterAll(), evidence: [look.key] };
-    const second = redisRequest({ name: 'watched', afterMs: SECOND_LOOK_MS }, 'again', FIRST_ASKED);
-    const [observation] = yield* observeAll([second, ...controls(ctx)]);
+    const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
+    const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
     const watch = observation === undefined ? first : watchIn(observation);
-    // A command that needs no key tells a Redis that fails reads or writes from one that has stopped.
-    if (watch.looks?.at(-1)?.[3]) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
+    // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
+    const [, , , lastPollFailed] = watch.looks?.at(-1) ?? [];
+    if (lastPollFailed) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
     const lateIn = (seen: StoreWatch) => {
       const all = lateReplies(seen, began.atMs);
       return { watch: seen, late: all, again: all.filter(({ fromMs }) => fromMs >= (observation?.atMs ?? 0)) };
     };
-    const third = yield* thirdLook(ctx, lateIn(watch).late, lateIn(watch).again);
-    const evidence = [...(third === undefined ? [] : [third.question.key]), second.key, look.key];
-    return { ...lateIn(third === undefined ? watch : watchIn(third)), responses: yield* afterAll(), evidence };
+    const secondConfirmation = yield* confirmAgain(ctx, lateIn(watch).late, lateIn(watch).again);
+    const evidence = [...(secondConfirmation === undefined ? [] : [secondConfirmation.question.key]), confirmation.key, look.key];
+    return { ...lateIn(secondConfirmation === undefined ? watch : watchIn(secondConfirmation)), responses: yield* afterAll(), evidence };
   },
 );

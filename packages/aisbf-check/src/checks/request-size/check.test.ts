@@ -14,7 +14,7 @@ const isLarge: Where = (request) => request.kind === 'http' && (request.bodyByte
 const isLargeAtBalancer: Where = (request, one) => isLarge(request, one) && http({ balancer: true })(request, one);
 const inconclusive = (because: string) => ({ status: 'unknown', code: 'inconclusive', data: { because } }) as const;
 
-/** Requests through the balancer come to that if their number is chosen; the first has 0. */
+/** Replaces the outcome of the selected requests through the balancer. They are numbered from 0. */
 function byTurn(isChosen: (nth: number) => boolean, outcome: Outcome): Edit {
   let nth = 0;
   return instead((request, one) => http({ balancer: true })(request, one) && isChosen(nth++), outcome);
@@ -23,7 +23,7 @@ function byTurn(isChosen: (nth: number) => boolean, outcome: Outcome): Edit {
 goesRed(requestSize, [
   { fault: 'the balancer has a lower limit', record: 'balancer-limits-request-size', cell, code: 'size-refused', data: LIMIT },
   {
-    fault: 'so do the nodes',
+    fault: 'the nodes have a lower limit too',
     cell,
     code: 'size-refused-by-nodes',
     data: { declared: 2_000_000, accepted: 125_000 },
@@ -36,19 +36,19 @@ goesRed(requestSize, [
     edits: [byTurn((nth) => nth % 2 === 0, answered(502, '<html>Bad Gateway</html>'))],
   },
   {
-    fault: 'the balancer does not wait until a node has read a large one',
+    fault: 'the balancer times out before a node has read a large request',
     cell,
     ...inconclusive('gateway-timeout'),
     edits: [instead(isLargeAtBalancer, answered(504, '<title>504</title>'))],
   },
   {
-    fault: 'the balancer has enough of this client, and happens to take a small one',
+    fault: 'the balancer rate-limits this client, but accepts a small request by chance',
     cell,
     ...inconclusive('rate-limited'),
     edits: [instead(isLargeAtBalancer, answered(429, '<title>429</title>'))],
   },
   {
-    fault: 'nodes have enough of this client, and end the connection of a large request',
+    fault: 'the nodes rate-limit this client and close the connection of a large request',
     cell,
     ...inconclusive('rate-limited'),
     edits: [
@@ -57,7 +57,7 @@ goesRed(requestSize, [
     ],
   },
   {
-    fault: 'the first sender is turned away at the door, and the second finds the limit',
+    fault: 'the first identity is rejected, and the second finds the limit',
     cell,
     code: 'size-refused',
     edits: [
@@ -91,7 +91,7 @@ goesRed(requestSize, [
   { fault: 'this node is down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/-', ...inconclusive('no-node-answered') },
 ]);
 
-test('a request without a response is not sent again and again', () => {
+test('does not repeat a request that got no response', () => {
   const edits = [instead(isLargeAtBalancer, { kind: 'unanswered', class: 'headers-timeout', message: 'too late' })];
   const { sent, results } = rerun({ checks: [requestSize], edits });
   expect([...results.values()].filter(({ status }) => status !== 'pass')).toMatchObject([
@@ -109,11 +109,11 @@ function sizesIn(options: RerunOptions): readonly unknown[] {
   return sent.map((request) => (request.kind === 'http' ? request.bodyBytes : undefined));
 }
 
-test('no provider is called, and nothing larger than declared is sent', () => {
+test('calls no provider and sends nothing larger than declared', () => {
   expect(sizesIn({ cluster: { allow: [] } })).toEqual(Array(4).fill(2_000_000));
 });
 
-test('many nodes get no more than 64 MiB together', () => {
+test('sends at most 64 MiB in total to many nodes', () => {
   const nodes = Array.from({ length: 100 }, (_, at) => ({ id: `n${at}`, url: `http://n${at}` }));
   const [balancer, ...direct] = sizesIn({
     cluster: { allow: [], nodes },

@@ -18,15 +18,15 @@ const CHECK = 'request-size';
 const BALANCER: Destination = { kind: 'balancer' };
 type Result = TestResult<RequestSizeKind>;
 
-/** One of each kind. */
+/** At most 1 global and 1 user identity are tried. */
 const MAX_SENDERS = 2;
-/** So many nodes tell whether the limit is theirs. */
+/** This many nodes are probed directly to see whether a limit is theirs or the balancer's. */
 const MAX_NODES = 3;
-/** All nodes together get no more in a healthy cluster: other checks measure times on the same network. */
-const MAX_BYTES = 64 * 1024 * 1024;
+/** The total sent to all nodes of a healthy cluster is capped, because other checks measure latency on the same network. */
+const MAX_TOTAL_BYTES = 64 * 1024 * 1024;
 
-/** A small request that is read there, and who sends it; the last one that was tried where none is read. */
-function* readable(
+/** Finds an identity whose small request the destination accepts. If there is none, it returns the last attempt. */
+function* findAcceptedSender(
   ctx: CheckContext,
   to: Destination,
   senders: readonly Identity[],
@@ -40,21 +40,21 @@ function* readable(
   return tried;
 }
 
-const readAll = (large: Observation, bytes: number, declared: number): Result =>
-  pass(`a request of ${bytes} bytes is read`, [large.question.key], { declared });
+const passResult = (large: Observation, bytes: number, declared: number): Result =>
+  pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared });
 
 function* judgeBalancer(ctx: CheckContext, identity: Identity, declared: number, first: Observation): Judging<Result> {
   const { data, what, evidence } = yield* sizeLimitOf(ctx, BALANCER, identity, declared, first);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
   const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, declared)));
-  const told = direct.filter((one) => httpResponseOf(one) !== undefined && otherReason(one) === undefined);
-  if (told.length === 0)
-    return unknown('inconclusive', `${what}; no node says whether the limit is its own`, evidence, {
+  const conclusive = direct.filter((one) => httpResponseOf(one) !== undefined && otherReason(one) === undefined);
+  if (conclusive.length === 0)
+    return unknown('inconclusive', `${what}; no node responded directly, so the limit may be the balancer's or the nodes'`, evidence, {
       ...data,
       because: 'no-node-answered',
     });
-  if (!told.some(isRead)) return fail('size-refused-by-nodes', `on nodes directly, too, ${what}`, evidence, data);
-  return fail('size-refused', `through the balancer ${what}; nodes read it directly`, evidence, data);
+  if (!conclusive.some(isRead)) return fail('size-refused-by-nodes', `${what}; the nodes also reject it directly`, evidence, data);
+  return fail('size-refused', `through the balancer ${what}; the nodes accept it directly`, evidence, data);
 }
 
 function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declared: number, first: Observation): Judging<Result> {
@@ -62,10 +62,11 @@ function* judgeNode(ctx: CheckContext, node: string, identity: Identity, declare
   return fail('size-refused', `on ${node} ${what}`, evidence, data);
 }
 
-/** What each node gets: the declared size, or less where many nodes would get very much. */
+/** Returns the request size for each node: the declared size, or less if the total would be too large. */
 const bytesForNode = ({ cluster }: CheckContext, declared: number): number =>
-  Math.min(declared, Math.max(SMALL, Math.floor(MAX_BYTES / probedNodes(cluster).length)));
+  Math.min(declared, Math.max(SMALL, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
 
+/** Checks that a request of `entry.maxBodyBytes` is accepted. If it is not, the check finds the limit and which component sets it. */
 export const requestSize: Check<RequestSizeKind> = defineCheck({
   id: CHECK,
   title: 'the balancer and every node accept requests of the declared size',
@@ -88,16 +89,16 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     const to = node === undefined ? BALANCER : toNode(node);
     const bytes = node === undefined ? declared : bytesForNode(ctx, declared);
     const large = yield* observe(sizedChat(ctx, to, first, bytes));
-    if (isRead(large)) return readAll(large, bytes, declared);
-    // Repeats would take as long each time.
+    if (isRead(large)) return passResult(large, bytes, declared);
+    // Each repetition would time out as well.
     if (otherReason(large) === TIMEOUT) end(provesNothing(TIMEOUT, bytes, [large.question.key]));
-    const { identity, small } = yield* readable(ctx, to, senders, first);
+    const { identity, small } = yield* findAcceptedSender(ctx, to, senders, first);
     if (!isRead(small))
-      return unknown('inconclusive', `a small request is not read either: ${wordsOf(small)}`, [small.question.key], {
+      return unknown('inconclusive', `a small request is not accepted either: ${wordsOf(small)}`, [small.question.key], {
         because: 'no-node-answered',
       });
-    const again = yield* observe(sizedChat(ctx, to, identity, bytes));
-    if (isRead(again)) return readAll(again, bytes, declared);
-    return yield* node === undefined ? judgeBalancer(ctx, identity, bytes, again) : judgeNode(ctx, node, identity, bytes, again);
+    const retry = yield* observe(sizedChat(ctx, to, identity, bytes));
+    if (isRead(retry)) return passResult(retry, bytes, declared);
+    return yield* node === undefined ? judgeBalancer(ctx, identity, bytes, retry) : judgeNode(ctx, node, identity, bytes, retry);
   },
 });

@@ -7,55 +7,57 @@ import { shortened } from '../../model/shortened.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { unknown } from '../core/results.js';
 
-/** What a response says of the size of its request. */
+// Decides from a response whether the size of its request was accepted.
 
-/** Nodes say what is wrong under one of these names, in words or as a list of fields; gateways that speak JSON use others. */
-const problem = z.union([z.string().min(1), z.array(z.looseObject({ msg: z.string() })).min(1)]);
-const complaint = z.union([z.looseObject({ detail: problem }), z.looseObject({ error: problem })]);
-const saysWhatIsWrong = (json: unknown): boolean => complaint.safeParse(json).success;
+/** Nodes report an error under `detail` or `error`, as a text or a list of fields. Gateways that return JSON use other names. */
+const errorDetailSchema = z.union([z.string().min(1), z.array(z.looseObject({ msg: z.string() })).min(1)]);
+const nodeErrorSchema = z.union([z.looseObject({ detail: errorDetailSchema }), z.looseObject({ error: errorDetailSchema })]);
+const isNodeError = (json: unknown): boolean => nodeErrorSchema.safeParse(json).success;
 
-/** Who is turned away at the door gets a response before the body is read. */
-const AT_THE_DOOR: readonly number[] = [401, 403, 429];
+/** These statuses are returned before the body is read. */
+const EARLY_REJECTIONS: readonly number[] = [401, 403, 429];
 export const TOO_LARGE = 413;
 
-interface OtherReason {
+/** A cause of failure that has nothing to do with a size limit: its id in the result's data, and its description. */
+interface UnrelatedFailure {
   readonly because: string;
   readonly words: string;
 }
 
-/** Why a request of any size may fail. */
-const OTHER_REASONS: Readonly<Record<number, OtherReason>> = {
+/** The statuses that a request of any size may get. */
+const UNRELATED_FAILURES: Readonly<Record<number, UnrelatedFailure>> = {
   429: { because: 'rate-limited', words: 'this client is rate-limited' },
-  // A large request takes longer.
+  // A large request takes longer, so it may time out without hitting a limit.
   504: { because: 'gateway-timeout', words: 'a proxy gives up waiting for a node' },
 };
 
-export const TIMEOUT: OtherReason = { because: 'timeout', words: 'no response came in time' };
+export const TIMEOUT: UnrelatedFailure = { because: 'timeout', words: 'no response came in time' };
 
-export function otherReason(observation: Observation): OtherReason | undefined {
+export function otherReason(observation: Observation): UnrelatedFailure | undefined {
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isTimeout(outcome.class)) return TIMEOUT;
-  return OTHER_REASONS[httpResponseOf(observation)?.status ?? 0];
+  return UNRELATED_FAILURES[httpResponseOf(observation)?.status ?? 0];
 }
 
-/** A failure that neither proves nor excludes a size limit. */
-export const provesNothing = ({ because, words }: OtherReason, declared: number, evidence: readonly string[]): ProbeResult =>
+/** Returns the result for a failure that neither proves nor excludes a size limit. */
+export const provesNothing = ({ because, words }: UnrelatedFailure, declared: number, evidence: readonly string[]): ProbeResult =>
   unknown('inconclusive', `a request of ${declared} bytes failed, but that proves no size limit: ${words}`, evidence, {
     because,
     declared,
   });
 
-/** Whether a node read it: it says in JSON what is wrong with the model. */
+/** Whether a node read the whole request. The proof is its JSON error about the unknown model in the body. */
 export function isRead(observation: Observation): boolean {
   const http = httpResponseOf(observation);
   return (
     http !== undefined &&
     http.status < 500 &&
-    ![...AT_THE_DOOR, TOO_LARGE].includes(http.status) &&
-    saysWhatIsWrong(responseView(http).json)
+    ![...EARLY_REJECTIONS, TOO_LARGE].includes(http.status) &&
+    isNodeError(responseView(http).json)
   );
 }
 
+/** Describes a response in a few words, for a reason. */
 export function wordsOf(observation: Observation): string {
   const { status, words } = readResponse(observation.question, observation.outcome);
   if (status !== undefined) return `HTTP ${status} ${shortened(words, 80)}`.trim();

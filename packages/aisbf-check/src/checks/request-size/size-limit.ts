@@ -9,27 +9,27 @@ import type { RequestSizeKind } from './kind.js';
 import { isRead, otherReason, provesNothing, TOO_LARGE, wordsOf } from './responses.js';
 import { SMALL, sizedChat } from './sized-chat.js';
 
-/** A limit below the declared size lies between two of these parts of it. */
-const PARTS = [2, 4, 16, 64, 256] as const;
-/** A connection may break by chance, and a node may be down: that happens to small requests as well. */
-const AGAIN = 3;
+/** The declared size is divided by these numbers to narrow down the real limit. */
+const DIVISORS = [2, 4, 16, 64, 256] as const;
+/** The refused size is repeated, because a broken connection or a node that is down also makes a request fail. */
+const REPETITIONS = 3;
 
-/** The most requests that the search for a limit sends. */
-export const SEARCH_REQUESTS = AGAIN + PARTS.length;
+/** The maximum number of requests that the search for a limit sends. */
+export const SEARCH_REQUESTS = REPETITIONS + DIVISORS.length;
 
-/** Bytes of the bodies of these requests. */
+/** Returns the body sizes of these requests. */
 const bytesOf = (observations: readonly Observation[]): readonly number[] =>
   observations.flatMap(({ question: request }) => (request.kind === 'http' ? (request.bodyBytes ?? []) : []));
 
-/** Where requests of a declared size are refused. */
+/** A size limit that was found. */
 export interface SizeLimit {
   readonly data: RequestSizeKind['data'];
-  /** In words, with sizes. */
+  /** A description of the limit, with the sizes. */
   readonly what: string;
   readonly evidence: readonly string[];
 }
 
-/** The declared size was refused once: whether it is so each time, and from what size on. Ends the test case where that cannot be told. */
+/** After the declared size was refused once, confirms that and narrows down the limit. Ends the test case if no limit can be proven. */
 export function* sizeLimitOf(
   ctx: CheckContext,
   to: Destination,
@@ -37,30 +37,30 @@ export function* sizeLimitOf(
   declared: number,
   first: Observation,
 ): Judging<SizeLimit> {
-  const again = Array.from({ length: AGAIN }, (_, nth) => sizedChat(ctx, to, identity, declared, nth + 1));
-  const smaller = PARTS.map((part) => Math.max(SMALL, Math.floor(declared / part)));
-  const seen = [
+  const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, declared, nth + 1));
+  const smaller = DIVISORS.map((divisor) => Math.max(SMALL, Math.floor(declared / divisor)));
+  const observations = [
     first,
-    ...(yield* observeAll(again)),
+    ...(yield* observeAll(repetitions)),
     ...(yield* observeAll([...new Set(smaller)].map((bytes) => sizedChat(ctx, to, identity, bytes, 1)))),
   ];
-  const evidence = seen.map(({ question: request }) => request.key);
-  const refusedOnes = seen.filter((one) => !isRead(one) && otherReason(one) === undefined);
-  const [other] = seen.flatMap((one) => otherReason(one) ?? []);
+  const evidence = observations.map(({ question: request }) => request.key);
+  const refusals = observations.filter((one) => !isRead(one) && otherReason(one) === undefined);
+  const [unrelated] = observations.flatMap((one) => otherReason(one) ?? []);
   // A node that refuses a large request closes the connection before it has read it, and the balancer reports only that.
-  const isExplicit = refusedOnes.some((one) => httpResponseOf(one)?.status === TOO_LARGE);
-  if (other !== undefined && !isExplicit) end(provesNothing(other, declared, evidence));
-  const accepted = Math.max(0, ...bytesOf(seen.filter(isRead)));
-  const refused = Math.min(...bytesOf(refusedOnes));
-  // A limit separates sizes. An intermittent failure does not.
+  const isExplicit = refusals.some((one) => httpResponseOf(one)?.status === TOO_LARGE);
+  if (unrelated !== undefined && !isExplicit) end(provesNothing(unrelated, declared, evidence));
+  const accepted = Math.max(0, ...bytesOf(observations.filter(isRead)));
+  const refused = Math.min(...bytesOf(refusals));
+  // With a limit, every accepted size is below every refused one. With an intermittent failure it is not.
   if (accepted === 0 || accepted >= refused)
     end(
-      unknown('inconclusive', `requests of ${declared} bytes are refused intermittently, and so are smaller ones or none`, evidence, {
+      unknown('inconclusive', `requests of up to ${declared} bytes fail, but not from a certain size on, so no limit is proven`, evidence, {
         because: 'intermittent',
         declared,
       }),
     );
-  const data = { declared, accepted, refused, response: wordsOf(refusedOnes[0] ?? first) };
-  const what = `a request of ${refused} bytes gets ${data.response}, one of ${accepted} bytes is read; ${declared} bytes are declared`;
+  const data = { declared, accepted, refused, response: wordsOf(refusals[0] ?? first) };
+  const what = `a request of ${refused} bytes gets ${data.response}, while one of ${accepted} bytes is accepted; ${declared} bytes are declared`;
   return { data, what, evidence };
 }

@@ -5,19 +5,19 @@ import type { CheckContext } from '../core/check.js';
 import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { asIdentity, factorsOf } from '../probes/http.js';
 
-/** Less than any limit, in bytes. */
+/** A request size that is below any limit. */
 export const SMALL = 512;
 
-/** No provider is called so: a node says that it does not know the model, after it has read the request. */
+/** No provider has this name, so a node reads the request and then reports an unknown model. */
 const NO_MODEL = 'aisbf-check-no-such-provider/none';
 
-/** Who may send it: anybody whom nodes let in. One of each kind, for a token may be declared as the wrong one. */
+/** Returns the identities that may send the request: one of each kind, in case a token is declared as the wrong kind. */
 export const sendersOf = ({ cluster }: CheckContext): readonly Identity[] => [
   ...globalIdentities(cluster).slice(0, 1),
   ...userIdentities(cluster).slice(0, 1),
 ];
 
-/** A chat of so many bytes that no provider gets: it is filled up behind its end, and nodes do not know its model. So it is a read. */
+/** Builds a chat that is padded to `bodyBytes`. Its model does not exist, so it reaches no provider and counts as a read. */
 export function sizedChat(ctx: CheckContext, to: Destination, identity: Identity, bodyBytes: number, nth = 0): HttpRequest {
   const path = ctx.contract.chatPath(identity.username);
   const body = { model: NO_MODEL, messages: [{ role: 'user', content: 'aisbf-check: how large may this be?' }], max_tokens: 1 };

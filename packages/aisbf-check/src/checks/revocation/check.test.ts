@@ -12,13 +12,13 @@ const NODES = ['aisbf-1', 'aisbf-2', 'aisbf-3'];
 const cellOf = (node: string): string => `${node}/-/-/-/-`;
 const N = cellOf('aisbf-3');
 const others = ['aisbf-1', 'aisbf-2'].map(cellOf);
-/** The nodes beside `xilokimu` in the records that have it. */
+/** The nodes other than `xilokimu`, in the records that have that node. */
 const besideXilokimu = ['lokiguha', 'guwebalo'].map(cellOf);
 
 const KNOWN = answered(403, { error: 'User tokens cannot access global endpoints.' });
 const isSeries: Where = ({ kind }) => kind === 'convergence';
 
-/** The node does not show that change: this is its last response, so long after the change. */
+/** Makes the node miss a change, and sets its last response and the time of that response. */
 const missing = (node: string, change: string, last: Outcome, lastMs = 5000): readonly Edit[] => [
   instead(({ key, factors }) => factors.node === node && key.endsWith(` ${change}`), last),
   rewritten(isSeries, (response) => {
@@ -32,7 +32,7 @@ const missing = (node: string, change: string, last: Outcome, lastMs = 5000): re
 
 goesRed(revocation, [
   {
-    fault: 'it keeps tokens that it once found',
+    fault: 'a node caches tokens',
     record: 'node-keeps-tokens@aisbf-2',
     cell: cellOf('guwebalo'),
     code: 'change-not-seen',
@@ -49,7 +49,7 @@ goesRed(revocation, [
     stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
   },
   ...NODES.map((odd) => ({
-    fault: 'it still knows a token that is switched off',
+    fault: 'a node still knows a disabled token',
     cell: cellOf(odd),
     code: 'change-not-seen',
     data: { change: 'switched-off' },
@@ -57,7 +57,7 @@ goesRed(revocation, [
     edits: missing(odd, 'switched-off', KNOWN),
   })),
   {
-    fault: 'it lets go of what is switched off, not of what is deleted',
+    fault: 'a node forgets a disabled token but not a deleted one',
     cell: N,
     code: 'change-not-seen',
     data: { change: 'deleted' },
@@ -65,7 +65,7 @@ goesRed(revocation, [
     edits: missing('aisbf-3', 'deleted', KNOWN),
   },
   {
-    fault: 'a copy of the database',
+    fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
     cell: cellOf('xilokimu'),
     code: 'change-not-seen',
@@ -82,7 +82,7 @@ goesRed(revocation, [
     stillGreen: besideXilokimu,
   },
   {
-    fault: 'down',
+    fault: 'a node is down',
     record: 'node-down@aisbf-2',
     cell: cellOf('guwebalo'),
     code: 'no-answer',
@@ -90,38 +90,38 @@ goesRed(revocation, [
     stillGreen: ['lokiguha', 'xilokimu'].map(cellOf),
   },
   {
-    fault: 'it dies half way',
+    fault: 'a node goes down during the test',
     cell: N,
     code: 'no-answer',
     stillGreen: others,
     edits: missing('aisbf-3', 'switched-off', unanswered('reset')),
   },
   {
-    fault: 'a refusal in words of its own',
+    fault: 'a node rejects the token with an unexpected message',
     cell: N,
     code: 'garbage',
     stillGreen: others,
     edits: missing('aisbf-3', 'added', answered(403, { error: 'go away' })),
   },
   {
-    fault: 'an error',
+    fault: 'a node returns an error',
     cell: N,
     code: 'unexpected-status',
     data: { status: 500 },
     edits: missing('aisbf-3', 'added', answered(500, 'Internal Server Error')),
   },
   { fault: 'MySQL down', record: 'mysql-down', cell: cellOf('lodibadi'), status: 'unknown', code: 'store-unreachable' },
-  { fault: 'MySQL takes no writes', record: 'mysql-read-only', cell: cellOf('lodibadi'), status: 'unknown', code: 'query-failed' },
-  { fault: 'nothing may be changed', cell: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
+  { fault: 'MySQL rejects writes', record: 'mysql-read-only', cell: cellOf('lodibadi'), status: 'unknown', code: 'query-failed' },
+  { fault: 'mutates is not allowed', cell: N, status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
-/** The statement that adds a token finds no such user. */
+/** Makes the INSERT of the token match no user. */
 const NO_USER: Outcome = {
   kind: 'answered',
   answer: { kind: 'convergence', changes: [{ name: 'added', made: returning([], 0), watched: [] }], problems: [] },
 };
 
-test('one token serves all nodes and leaves nothing behind', () => {
+test('uses one token for all nodes and cleans it up', () => {
   const { sent, results } = rerun({ checks: [revocation] });
   expect(sent.map(({ kind }) => kind)).toEqual(['convergence']);
   expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
@@ -134,13 +134,13 @@ test('one token serves all nodes and leaves nothing behind', () => {
   }
 });
 
-test('no other user stands in for a test user that the database lacks', () => {
+test('uses no other user if the database lacks the test user', () => {
   const { sent, results } = rerun({ checks: [revocation], edits: [instead(isSeries, NO_USER)] });
   expect(sent.map(({ key }) => key)).toEqual([expect.stringContaining('a token of probe')]);
   expect(results.get(`revocation/${N}`)).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
 });
 
-test('production is left alone unless the cluster file says otherwise; labs and staging are not', () => {
+test('changes nothing in production unless the cluster file allows it, but runs in labs and staging', () => {
   const applies = (change: Parameters<typeof context>[0]) => revocation.notApplicable(context(change));
   const { convergence: _, ...undeclared } = baseCluster;
   expect(revocation.notApplicable({ ...context(), cluster: undeclared })).toMatch(/labs and staging only/);
@@ -151,7 +151,7 @@ test('production is left alone unless the cluster file says otherwise; labs and 
   expect(applies({})).toBeUndefined();
 });
 
-test('without an account that writes, or a dedicated test user, it has no subject', () => {
+test('does not apply without a writing account or a dedicated test user', () => {
   const { mysql: _, ...without } = context().cluster;
   expect(revocation.notApplicable({ ...context(), cluster: without })).toMatch(/writeUrl/);
   expect(revocation.notApplicable(context({ identities: [{ ...alice, harness: false }] }))).toMatch(
@@ -159,7 +159,7 @@ test('without an account that writes, or a dedicated test user, it has no subjec
   );
 });
 
-test('a node that was not waited for, since the run was interrupted, is not accused', () => {
+test('does not fail a node if the run was interrupted before its time was up', () => {
   const judgedAfter = (lastMs: number) =>
     rerun({ checks: [revocation], edits: missing('aisbf-3', 'switched-off', KNOWN, lastMs) }).results.get(`revocation/${N}`);
   expect(judgedAfter(4_999)).toMatchObject({ status: 'not-evaluated', code: 'withheld', data: { because: 'interrupted' } });

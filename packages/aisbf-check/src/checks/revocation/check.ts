@@ -11,7 +11,7 @@ import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-l
 
 const CHECK = 'revocation';
 
-const words: ChangeWords = {
+const tokenChangeRules: ChangeWords = {
   shown: {
     added: 'know a new token',
     'switched-off': 'reject a disabled token',
@@ -27,6 +27,7 @@ const words: ChangeWords = {
       : undefined,
 };
 
+/** Adds, disables, enables and deletes a canary token in the database, and checks that every node follows each change in time. */
 export const revocation: Check<ChangeKind> = defineCheck({
   id: CHECK,
   title: 'every node knows a new token, and refuses a revoked one, within the declared time',
@@ -51,6 +52,6 @@ export const revocation: Check<ChangeKind> = defineCheck({
     const series = yield* watchedToken(ctx, changeNames);
     return series === undefined
       ? needMissing('a user', 'the dedicated test user is not in the declared database')
-      : yield* judgeChanges(series, node, words);
+      : yield* judgeChanges(series, node, tokenChangeRules);
   },
 });

@@ -14,7 +14,7 @@ const chatsGet = (status: number, body: unknown): readonly Edit[] => [
   instead(http({ node: 'aisbf-3', chat: true }), answered(status, body)),
 ];
 
-// Test cases of stored faults have random names: the data say which kind of route each is.
+// Test cases of stored faults have random names, so the data show the kind of each route.
 goesRed(routeMatrix, [
   {
     fault: 'down',
@@ -88,15 +88,15 @@ goesRed(routeMatrix, [
     code: 'provider-unknown',
     edits: chatsGet(404, { detail: 'Not found' }),
   },
-  { fault: 'garbage', cell: DIRECT, code: 'garbage', edits: chatsGet(200, '<html>') },
+  { fault: 'malformed response', cell: DIRECT, code: 'garbage', edits: chatsGet(200, '<html>') },
   {
-    fault: 'content',
+    fault: 'unexpected content',
     cell: DIRECT,
     code: 'unexpected-content',
     cluster: expecting({ content: '^nothing$' }),
   },
   {
-    fault: 'status',
+    fault: 'unexpected status',
     cell: DIRECT,
     code: 'unexpected-status',
     cluster: expecting({ status: 403 }),

@@ -8,6 +8,7 @@ import { routeChat } from '../scenarios/route-chat.js';
 
 const CHECK = 'route-matrix';
 
+/** Sends a chat over every declared route, as each of its identities, to every node and through the balancer. */
 export const routeMatrix: Check<ChatKind> = defineCheck({
   id: CHECK,
   title: 'every declared route responds, on every node and through the balancer',

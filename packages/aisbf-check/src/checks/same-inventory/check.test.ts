@@ -30,7 +30,7 @@ goesRed(sameInventory, [
     edits: [instead(http({ node: 'aisbf-2', path: '/version' }), answered(200, { version: '0.99.92' }))],
   })),
   {
-    fault: 'nobody else answers',
+    fault: 'no other node responds',
     cell: 'aisbf-1/-/-/-/version',
     status: 'unknown',
     code: 'inconclusive',

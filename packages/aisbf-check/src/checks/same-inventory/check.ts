@@ -12,6 +12,7 @@ const agreement = agreementCheck({
   none: 'the contract lists nothing to compare',
 });
 
+/** Compares the listings of all nodes. Each test case covers one listing (`part`) on one node. */
 export const sameInventory: Check<AgreementKind> = {
   ...agreement,
   *judge(testCase, ctx) {

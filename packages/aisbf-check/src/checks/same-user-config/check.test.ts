@@ -15,7 +15,7 @@ const lacksProvider = (node: string): Edit => instead(listing(node, 'providers')
 
 goesRed(sameUserConfig, [
   {
-    fault: 'a provider saved after it was frozen',
+    fault: 'a provider was saved after the node cached the configuration',
     cell: cell('aisbf-2', 'providers'),
     code: 'not-as-declared',
     data: { diff: ['- "probe-home"'] },
@@ -23,7 +23,7 @@ goesRed(sameUserConfig, [
     edits: [lacksProvider('aisbf-2')],
   },
   {
-    fault: 'a rotation deleted after it was frozen',
+    fault: 'a rotation was deleted after the node cached the configuration',
     cell: cell('aisbf-2', 'models'),
     code: 'differs',
     stillGreen: [cell('aisbf-1', 'models')],
@@ -32,7 +32,7 @@ goesRed(sameUserConfig, [
     ],
   },
   {
-    fault: 'all nodes agree and the rows say otherwise',
+    fault: 'all nodes agree but differ from the database',
     cell: cell('aisbf-1', 'autoselects'),
     code: 'not-as-declared',
     edits: [instead(http({ path: '/api/u/probe/autoselects' }), answered(200, { autoselects: { old: { name: 'old' } } }))],
@@ -45,7 +45,7 @@ goesRed(sameUserConfig, [
     data: { refusal: 'unknown-token' },
   },
   {
-    fault: 'a page',
+    fault: 'a web page instead of JSON',
     cell: cell('aisbf-3', 'rotations'),
     code: 'garbage',
     edits: [instead(listing('aisbf-3', 'rotations'), answered(200, '<html>'))],
@@ -59,13 +59,13 @@ goesRed(sameUserConfig, [
   },
 ]);
 
-test('where no MySQL is declared the nodes are compared with each other', () => {
+test('compares the nodes with each other if no MySQL is declared', () => {
   const { results } = rerun({ record: healthyWithout('mysql'), checks, edits: [lacksProvider('aisbf-3')] });
   expect(results.get(`same-user-config/${cell('aisbf-3', 'providers')}`)).toMatchObject({ status: 'fail', code: 'differs' });
   expect(results.get(`same-user-config/${cell('aisbf-1', 'providers')}`)).toMatchObject({ status: 'pass' });
 });
 
-test("nobody's listings are read but those of the user made for it", () => {
+test('reads only the listings of the dedicated test user', () => {
   const { harness: _, ...plain } = alice;
   expect(sameUserConfig.notApplicable(context({ identities: [ops, admin, plain] }))).toMatch(/harness: true/);
   expect(sameUserConfig.notApplicable(context({ identities: [{ ...ops, harness: true }, plain] }))).toMatch(/harness: true/);
@@ -74,7 +74,7 @@ test("nobody's listings are read but those of the user made for it", () => {
   expect(reads.every(({ bearer }) => bearer.kind === 'identity' && bearer.id === 'probe')).toBe(true);
 });
 
-test("what everybody has is not an administrator's own", () => {
+test('does not count global entries as those of an administrator', () => {
   const providers = { alpha: { source: 'global' }, own: { source: 'user_config' }, spare: { source: 'user_config' } };
   const { results } = rerun({
     checks,

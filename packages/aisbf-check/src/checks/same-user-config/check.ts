@@ -7,45 +7,46 @@ import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
-/*
- * What a user of role admin sees of everybody's is no configuration of that user's, and a rotation that `config-convergence` could not remove,
- * since a node went down meanwhile, is nobody's.
+/**
+ * Returns a JMESPath expression that selects the ids of the user's own entries. It excludes the global entries that an administrator also
+ * sees, and test rotations (named with `MARK`) that the check `config-convergence` could not remove because a node went down.
  */
-const own = (list: string): string => `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${MARK}')][0])`;
-const ownModels = `sort(data[?source != 'global' && !contains(id, '${MARK}')].id)`;
+const userIdsIn = (list: string): string => `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${MARK}')][0])`;
+const USER_MODEL_IDS = `sort(data[?source != 'global' && !contains(id, '${MARK}')].id)`;
 
 interface Listing {
   readonly id: string;
   readonly project: string;
-  /** Column and table of the rows behind it; left out: it is compared among the nodes. */
+  /** The column and table that store the listing. Without them, the listing is compared between the nodes. */
   readonly rows?: readonly [column: string, table: string];
 }
 
-/** Listings below a user's own path, each of ids only: of providers the release lists nothing else that is true (docs/internals/aisbf 1.4). */
+/** The listings under a user's path. Only ids are compared, because AISBF lists no other provider field correctly (docs/internals/aisbf 1.4). */
 const LISTINGS: readonly Listing[] = [
-  { id: 'providers', project: own('providers'), rows: ['provider_id', 'user_providers'] },
-  { id: 'rotations', project: own('rotations'), rows: ['rotation_id', 'user_rotations'] },
-  { id: 'autoselects', project: own('autoselects'), rows: ['autoselect_id', 'user_autoselects'] },
-  { id: 'models', project: ownModels },
+  { id: 'providers', project: userIdsIn('providers'), rows: ['provider_id', 'user_providers'] },
+  { id: 'rotations', project: userIdsIn('rotations'), rows: ['rotation_id', 'user_rotations'] },
+  { id: 'autoselects', project: userIdsIn('autoselects'), rows: ['autoselect_id', 'user_autoselects'] },
+  { id: 'models', project: USER_MODEL_IDS },
 ];
 
 function itemOf(ctx: CheckContext, { id, username = '' }: Identity, { id: item, project, rows }: Listing): AgreementItem {
   const path = item === 'models' ? 'models' : item;
   const [column, table] = rows ?? [];
-  const isHeld = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
-  const compared = isHeld
+  const isInDatabase = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
+  const expectation = isInDatabase
     ? {
         expect: 'rows' as const,
         sql: `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ? AND c.${column} NOT LIKE '${MARK}%'`,
       }
     : { expect: 'agree' as const };
   return {
-    item: { id: item, request: `GET /api/u/{username}/${path}`, as: id, project, ...compared },
+    item: { id: item, request: `GET /api/u/{username}/${path}`, as: id, project, ...expectation },
     reader: { kind: 'identity', id },
-    ...(isHeld ? { params: [username] } : {}),
+    ...(isInDatabase ? { params: [username] } : {}),
   };
 }
 
+/** Compares each node's listings for the dedicated test user with the database, or with the other nodes if no database is declared. */
 export const sameUserConfig: Check<AgreementKind> = agreementCheck({
   id: 'same-user-config',
   title: "every node lists a user's providers, rotations and autoselects as stored in the database",

@@ -20,8 +20,8 @@ goesRed(sameVersion, [
     data: { value: '0.99.84', declared: '0.99.87' },
     stillGreen: ['lokiguha/-/-/-/version'],
   },
-  { fault: 'all agree and none is as declared', cell, code: 'not-as-declared', cluster: { release: '0.99.1' } },
-  { fault: 'a page', cell, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },
+  { fault: 'all nodes agree but differ from the declared release', cell, code: 'not-as-declared', cluster: { release: '0.99.1' } },
+  { fault: 'a web page instead of JSON', cell, code: 'garbage', edits: [instead(version('aisbf-2'), answered(200, '<html>'))] },
   {
     fault: 'no token',
     cell,
@@ -54,7 +54,7 @@ describe('where no release is declared', () => {
   });
 });
 
-test('one node alone has somebody to agree with only where a release is declared', () => {
+test('applies to a single node only if a release is declared', () => {
   const cluster = { nodes: nodes.slice(0, 1) };
   expect(sameVersion.notApplicable(contextOf(healthyWithout('release'), cluster))).toMatch(/two nodes/);
   expect([...rerun({ checks: [sameVersion], cluster }).results.values()].map(({ status }) => status)).toEqual(['pass']);

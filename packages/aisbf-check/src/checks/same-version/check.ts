@@ -3,7 +3,7 @@ import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
 import type { AgreementKind } from '../scenarios/agreement/kind.js';
 
-/** `GET /version`, compared with the release that the cluster file declares, or among the nodes where it declares none. */
+/** Compares `GET /version` with the release in the cluster file, or between the nodes if the file declares none. */
 function versionItem({ cluster, contract }: CheckContext): AgreementItem {
   const { method, path } = contract.endpoints.version;
   const declared = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };

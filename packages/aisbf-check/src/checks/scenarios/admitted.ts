@@ -3,7 +3,7 @@ import { end, type Judging, observe } from '../core/judging.js';
 import { type Answered, responseOf } from '../core/responses.js';
 import { turnedAway } from '../core/without-response.js';
 
-/** Sends a probe and gives its HTTP response. Ends the test case where none came, and where the node has had too many requests of this client. */
+/** Sends a probe and returns its HTTP response. Ends the test case if there is no response, or if the node rate-limited this client. */
 export function* admitted(request: ProbeRequest): Judging<Answered> {
   const response = responseOf(request, yield* observe(request));
   const limited = turnedAway(request, response.view);

@@ -12,18 +12,16 @@ import { balancerRoots } from './balancer-roots.js';
 import type { RootRequest } from './root-request.js';
 import { sendRoots } from './root-request.js';
 
-/**
- * Many balancers expose the paths of applications only, and the root belongs to somebody else, is redirected or closed. That is no fault, and what is
- * asked instead is what applications ask for: a chat. It has nothing in it, so it reaches no provider.
- */
+// Many balancers expose only the API paths. Their root page belongs to another service, redirects or is closed, which is not a fault.
+// The checks then send an empty chat instead of `GET /`. A node rejects it as invalid, so it reaches no provider.
 
 const mayChat = ({ scope }: Identity): boolean => scope !== 'mcp';
 
-/** Whoever is declared for chats; undefined where nobody is. */
+/** Returns the first declared identity that may chat, if any. */
 const callerOf = ({ cluster }: CheckContext): Identity | undefined =>
   [...globalIdentities(cluster), ...userIdentities(cluster)].find(mayChat);
 
-/** The same chat through the balancer, as often and in the same order as the public root. Nothing where nobody is declared who may chat. */
+/** Builds one empty chat for each root request through the balancer, in the same order. Returns none if no identity may chat. */
 export function balancerChats(ctx: CheckContext): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   if (caller === undefined) return [];
@@ -34,7 +32,7 @@ export function balancerChats(ctx: CheckContext): readonly HttpRequest[] {
   }));
 }
 
-/** The same to a node itself. */
+/** Builds the same empty chat for a node directly. */
 export function directChat(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   return caller === undefined ? [] : [emptyChat(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
@@ -42,11 +40,11 @@ export function directChat(ctx: CheckContext, node: string): readonly HttpReques
 
 const isServed = ({ http, verdict }: RootRequest): boolean => http !== undefined && verdict === undefined;
 
-/** Whether something else than a node responds at the root, each time and in the same way, while the nodes serve it. */
+/** Whether the nodes serve their root page directly, while the balancer consistently responds with something else. */
 export function* isRootClosed(ctx: CheckContext, balanced: readonly RootRequest[], direct: readonly RootRequest[]): Judging<boolean> {
   if (!direct.some(isServed) || balanced.some(isServed)) return false;
   if (areClosedInFront(balanced)) return true;
-  // A text, other JSON, a 503 or a closed connection may also come from a broken balancer. Then no chat passes either.
+  // Plain text, other JSON, a 503 or a closed connection may also come from a broken balancer. In that case chats fail as well.
   const outcomes = new Set(balanced.map(({ http, lost }) => http?.status ?? (lost === 'reset' ? 'closed' : lost)));
   const [outcome] = outcomes;
   const isOnPurpose = typeof outcome === 'number' ? (outcome < 500 && outcome !== 429) || outcome === 503 : outcome === 'closed';
@@ -55,6 +53,6 @@ export function* isRootClosed(ctx: CheckContext, balanced: readonly RootRequest[
   return chats.some(({ http }) => http !== undefined && validationErrorSchema.safeParse(responseView(http).json).success);
 }
 
-/** Whether a gateway rejects empty chats as malformed, which they are. One that says the same of the root rejects everything. */
+/** Whether a gateway rejects the empty chats as malformed, which they are. A gateway that returns the same status for the root rejects everything. */
 export const areValidatedInFront = (chats: readonly RootRequest[], root: RootRequest): boolean =>
   areClosedInFront(chats) && chats.every(({ reading: { status } }) => (status === 400 || status === 422) && status !== root.reading.status);

@@ -5,34 +5,34 @@ import { probedNodes } from '../core/nodes.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { connectionRequests } from './new-connections.js';
 
-/** Chance, at most, that a fair balancer leaves out one of its nodes. */
-const MISS = 0.001;
-/** Rounds of all nodes and one upstream more: so often a period must repeat before it is surely one. */
-const ROUNDS = 6;
-/** With one node every second fails, and needs so many to be no accident. */
-const MIN_SEQUENCE = 16;
-/** Longer sequences take long and tell no more. */
-const MAX_SEQUENCE = 60;
+/** The accepted probability that a fair balancer sends no request to one of its nodes. */
+const MAX_MISS_PROBABILITY = 0.001;
+/** A pattern must repeat this many times to count as periodic. One round covers all nodes and 1 unknown upstream. */
+const MIN_PERIODS = 6;
+/** With 1 node and 1 bad upstream every second request fails. It takes this many requests to rule out chance. */
+const MIN_SEQUENTIAL_REQUESTS = 16;
+/** Longer sequences take more time and add no information. */
+const MAX_SEQUENTIAL_REQUESTS = 60;
 
 /**
- * Requests through a balancer that are enough to meet each of `nodes` nodes: at random, one is missed with a chance of at most
- * n(1-1/n)^m (the union bound of the coupon collector's problem: Motwani and Raghavan, Randomized Algorithms, 3.6), so m is the least
- * that brings it to one in a thousand; a round robin takes n, and twice that is sent.
+ * Returns how many requests through a balancer are enough to reach every node. With m random requests, one of n nodes is missed with a
+ * probability of at most n(1-1/n)^m (union bound of the coupon collector's problem: Motwani and Raghavan, Randomized Algorithms, 3.6).
+ * The result is the smallest m that brings this to 0.1%, but at least 2n, which is twice what a round robin needs.
  */
 export function requestsToMeetAll(nodes: number): number {
   if (nodes <= 1) return 3;
-  return Math.max(2 * nodes, Math.ceil(Math.log(MISS / nodes) / Math.log(1 - 1 / nodes)));
+  return Math.max(2 * nodes, Math.ceil(Math.log(MAX_MISS_PROBABILITY / nodes) / Math.log(1 - 1 / nodes)));
 }
 
-/** Requests whose order of arrival is looked at. */
+/** Returns how many requests are sent one at a time, so that their order can be analyzed. */
 const sequenceLength = (nodes: number): number =>
-  Math.min(MAX_SEQUENCE, Math.max(MIN_SEQUENCE, requestsToMeetAll(nodes), ROUNDS * (nodes + 1)));
+  Math.min(MAX_SEQUENTIAL_REQUESTS, Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToMeetAll(nodes), MIN_PERIODS * (nodes + 1)));
 
-/** The public root through the balancer, on a connection of its own. */
+/** Builds a `GET /` through the balancer on a new connection. */
 export const throughBalancer = (ctx: CheckContext, nth: number | string): HttpRequest =>
   getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path: ctx.contract.endpoints.root.path, fresh: true, nth });
 
-/** The public root through the balancer, each on a connection of its own: first those that arrive one after the other. */
+/** Builds all `GET /` requests through the balancer. The first ones are marked `inTurn`, so the runner sends them one at a time. */
 export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
   const nodes = probedNodes(ctx.cluster).length;
   const sequence = sequenceLength(nodes);
@@ -40,11 +40,11 @@ export const balancerRoots = oncePer((ctx: CheckContext): readonly HttpRequest[]
   return Array.from({ length: count }, (_, nth) => ({ ...throughBalancer(ctx, nth), ...(nth < sequence ? { inTurn: true } : {}) }));
 });
 
-/** The public root of a node itself. */
+/** Builds a `GET /` to a node directly. */
 export const nodeRoot = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.root.path });
 
-/** The public root of a node, then the same in the way it goes through the balancer: on connections of its own, as `node-health` asks for it. */
+/** Builds the direct requests to compare with the balancer's: one `GET /`, then those on new connections that `node-health` also sends. */
 export const directRoots = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
   nodeRoot(ctx, node),
   ...connectionRequests(ctx, node),

@@ -12,13 +12,13 @@ import { sqlRequest } from '../probes/sql.js';
 import { providerEndpoint } from './cached-chat.js';
 import type { Reading } from './endpoint.js';
 
-/** Who chats with what, so that a completion is written to the response cache. */
+/** An identity and a model whose chat writes an entry to the response cache. */
 export interface CachedModel {
   readonly identity: Identity;
   readonly model: ModelRef;
 }
 
-/** The endpoint of a user's own provider; only the database tells it. Of the configuration, which holds keys, only that is read. */
+/** Builds the query for the endpoint of a user's provider, which only the database has. It reads no other setting, as those include API keys. */
 export function ownEndpointRequest({ identity, model }: CachedModel): SqlRequest {
   return sqlRequest({
     title: `endpoint of ${identity.username}'s own ${model.id}`,
@@ -29,12 +29,12 @@ export function ownEndpointRequest({ identity, model }: CachedModel): SqlRequest
 
 const endpointRow = z.looseObject({ endpoint: z.string() });
 
-function* ownEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
+function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
   if (ctx.cluster.mysql === undefined) end(undeclared('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
   const request = ownEndpointRequest(chat);
   const { outcome } = yield* observe(request);
-  const unanswered = withoutResponse(request, outcome);
-  if (unanswered !== undefined) end(unanswered);
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) end(noResponse);
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   const row = endpointRow.safeParse(rows[0]);
   if (!row.success) end(needMissing('an endpoint', `the database names no endpoint of ${chat.model.id}`));
@@ -42,16 +42,16 @@ function* ownEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<str
 }
 
 /**
- * The endpoint part of the response cache's key as that very node makes it; '' for rotations and autoselects. Ends the test case where it is not
- * told.
+ * Returns the provider endpoint that this node puts into its response cache keys, or '' for rotations and autoselects. Ends the test case if
+ * the endpoint cannot be read.
  */
 export function* endpointFor(ctx: CheckContext, node: string, chat: CachedModel): Judging<Reading<string>> {
   const { model } = chat;
-  if (model.kind === 'user-provider') return yield* ownEndpoint(ctx, chat);
+  if (model.kind === 'user-provider') return yield* readUserEndpoint(ctx, chat);
   return model.kind === 'provider' ? yield* providerEndpoint(ctx, toNode(node), model.id) : { value: '', evidence: [] };
 }
 
-/** The key under which the declared Redis holds the response of a chat. */
+/** Returns the key under which the declared Redis stores the response to a chat. */
 export const responseKey = (
   ctx: CheckContext,
   redis: RedisTarget,

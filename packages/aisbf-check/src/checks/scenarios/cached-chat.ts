@@ -13,14 +13,14 @@ import type { Chat } from './identity-chat.js';
 import { NO_WAY, prepareChat } from './send-chat.js';
 import { isWrongWay, meaningOf } from './ways.js';
 
-/** The response is sent before its entry is written. */
-const WITHIN_MS = 2000;
+/** How long to wait for the cache entry. A node sends the response before it writes the entry. */
+const CACHE_WRITE_TIMEOUT_MS = 2000;
 
-/** The TTL of a key that is not there, and of one that never expires. */
+/** The TTL that Redis reports for a missing key, and for a key that never expires. */
 export const ABSENT = -2;
 export const ENDLESS = -1;
 
-/** A chat, and what Redis was asked right after it. */
+/** A chat, the probe that sends it and then reads Redis (`bracket`), and the outcome of that probe. */
 export interface CachedChat {
   readonly chat: HttpRequest;
   readonly bracket: BracketRequest;
@@ -34,19 +34,19 @@ export interface Entry {
 }
 
 /**
- * Sends a chat that leaves an entry in a response cache, and looks for it by its keys: by the first way that leads anywhere there. Ends the test
- * case where the chat cannot or must not be sent.
+ * Sends a chat and then looks for its response cache entry under the given Redis keys. It tries the chat endpoints in order until one
+ * knows the route. Ends the test case if the chat cannot or must not be sent.
  */
 export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
   const { on, ways } = yield* prepareChat(ctx, { to, chat });
-  const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: WITHIN_MS }));
-  const place = to.kind === 'neighbour' ? to.name : destinationName(to);
-  let first: CachedChat | undefined;
-  for (const way of ways) {
-    const request = on(to, way);
+  const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
+  const targetName = to.kind === 'neighbour' ? to.name : destinationName(to);
+  let firstRejected: CachedChat | undefined;
+  for (const target of ways) {
+    const request = on(to, target);
     if (request === undefined) continue;
     const bracket = bracketRequest({
-      title: `response-cache entry of a chat through ${place}`,
+      title: `response-cache entry of a chat through ${targetName}`,
       effect: 'spends',
       factors: request.factors,
       stimuli: [request],
@@ -56,32 +56,32 @@ export function* cachedChat(ctx: CheckContext, to: Destination, chat: Chat, entr
     const sent = { chat: request, bracket, outcome };
     const meaning = outcome.kind === 'answered' ? yield* meaningOf(request) : undefined;
     if (meaning === undefined || !isWrongWay(meaning)) return sent;
-    first ??= sent;
+    firstRejected ??= sent;
   }
-  return first ?? end(NO_WAY);
+  return firstRejected ?? end(NO_WAY);
 }
 
-const lookedFor = ({ outcome }: CachedChat, nth: number): Outcome | undefined =>
+const ttlOutcome = ({ outcome }: CachedChat, nth: number): Outcome | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? outcome.answer.after[nth]?.outcome : undefined;
 
-/** The TTL of the nth key after the chat; undefined where Redis did not say. */
+/** Returns the TTL of the nth key after the chat, or undefined if Redis did not report it. */
 export function ttlOf(sent: CachedChat, nth = 0): number | undefined {
-  const found = lookedFor(sent, nth);
+  const found = ttlOutcome(sent, nth);
   return found?.kind === 'answered' && found.answer.kind === 'redis' ? found.answer.ttl : undefined;
 }
 
-/** Why Redis did not say the TTL of the nth key. */
+/** Returns the result that explains why Redis did not report the TTL of the nth key. */
 export function whyNoTtl(sent: CachedChat, nth = 0): ProbeResult {
   const read = sent.bracket.after[nth]?.read;
-  const unanswered = read === undefined ? undefined : withoutResponse(read, lookedFor(sent, nth));
-  return unanswered ?? unknown('store-unreachable', 'Redis did not respond', [sent.bracket.key, sent.chat.key]);
+  const noResponse = read === undefined ? undefined : withoutResponse(read, ttlOutcome(sent, nth));
+  return noResponse ?? unknown('store-unreachable', 'Redis did not respond', [sent.bracket.key, sent.chat.key]);
 }
 
-/** Finds all keys of the same messages, under whatever prefix. */
+/** Builds a scan for the cache keys of the same messages under any prefix. */
 export const elsewhereRequest = (key: string): RedisRequest =>
   redisRequest({ name: 'scan', pattern: `*|msgs:${globLiteral(/\|msgs:([^|]*)/.exec(key)?.[1] ?? '')}|*` });
 
-/** The endpoint of a provider as that very destination lists it: a part of the key. Ends the test case where it lists none. */
+/** Returns a provider's endpoint as this destination lists it. It is part of the cache key. Ends the test case if the provider is not listed. */
 export function* providerEndpoint(ctx: CheckContext, to: Destination, provider: string): Judging<Reading<string>> {
   const { value, evidence } = yield* endpointOf(ctx, to, 'providers');
   const endpoint = ctx.contract.providersOf(value).get(provider)?.endpoint;

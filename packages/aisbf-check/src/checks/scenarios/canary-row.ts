@@ -11,7 +11,7 @@ import { bracketRequest } from '../probes/bracket.js';
 import { tokenProbe, toNode } from '../probes/http.js';
 import { tokenRow } from '../probes/token-row.js';
 
-/** ONE bracket for all nodes: a token row is put into the declared database, every node is asked whether it knows it, and it is taken out. */
+/** Builds one probe for all nodes: it inserts a token row into the declared database, tries the token on every node, and deletes the row. */
 function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   const row = tokenRow(ctx, identity, 'shared-database');
   return bracketRequest({
@@ -24,7 +24,7 @@ function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   });
 }
 
-/** Number of the first row's column `n`; undefined where there is none. */
+/** Returns the column `n` of the first row of a SQL result, or undefined if there is none. */
 export function countOf(outcome: Outcome | undefined): number | undefined {
   if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   const n = outcome.answer.rows[0]?.['n'];
@@ -39,23 +39,23 @@ export function missingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | u
 
 export const mayInsert = (ctx: CheckContext): boolean => allowed(ctx, 'mutates') && missingForCanary(ctx) === undefined;
 
-/** A canary row, and what came of it. */
+/** The probe that inserted a canary row, and its outcome. */
 export interface Canary {
   readonly identity: Identity;
   readonly bracket: BracketRequest;
   readonly observation: Observation;
 }
 
-/** A user that is not in the database says nothing of the nodes. */
-const isAbsent = ({ outcome }: Observation): boolean =>
+/** Whether no row was inserted because the database lacks the user. Such a probe proves nothing about the nodes. */
+const isUserMissing = ({ outcome }: Observation): boolean =>
   outcome.kind === 'answered' &&
   outcome.answer.kind === 'bracket' &&
   countOf(outcome.answer.before[0]) === 0 &&
   outcome.answer.problems.length === 0;
 
 /**
- * Inserts a canary row for the dedicated test user, while every node is asked for it. Undefined where that is not allowed, not declared, or the
- * database lacks that user.
+ * Inserts a canary row (a temporary token of the dedicated test user) and tries the token on every node. Returns undefined if writes are not
+ * allowed or not configured, or if the database lacks that user.
  */
 export const canaryRow = shared(
   () => '',
@@ -64,12 +64,12 @@ export const canaryRow = shared(
     for (const identity of writableUsers(ctx)) {
       const bracket = canaryBracket(ctx, identity);
       const observation = yield* observe(bracket);
-      if (!isAbsent(observation)) return { identity, bracket, observation };
+      if (!isUserMissing(observation)) return { identity, bracket, observation };
     }
     return undefined;
   },
 );
 
-/** No node is at fault for a row that somebody else deleted. */
+/** Returns the result for a canary row that something else deleted. No node is at fault for that. */
 export const rowVanished = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
   fail('row-vanished', 'a canary row in user_api_tokens was gone before this run deleted it', [key]);

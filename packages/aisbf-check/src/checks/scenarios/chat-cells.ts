@@ -5,10 +5,10 @@ import type { CheckContext, Cost, CostPart } from '../core/check.js';
 import { chats, reads } from '../core/cost-parts.js';
 import { allowed, globalIdentities, identityOf, probedNodes } from '../core/nodes.js';
 
-/** A rotation's members are asked directly first; this many are thought to be the most that one route may reach. */
+/** The assumed maximum number of providers behind one route. Each gets a direct control chat before the rotation is called. */
 export const MAX_MEMBERS = 16;
 
-/** Each route by each of its identities through each node, and through the balancer. */
+/** Returns a test case for each route and each of its identities, on every node and through the balancer. */
 export function chatCases(ctx: CheckContext, check: string, routes: readonly Route[]): readonly TestCase[] {
   const pairs = routes.flatMap((route) => route.identities.map((identity) => ({ check, identity, route: route.id })));
   const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
@@ -18,35 +18,36 @@ export function chatCases(ctx: CheckContext, check: string, routes: readonly Rou
 /** A chat needs the token probes and 4 listings of a node. */
 export const readsBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + 4;
 
-/** What such a test case can ask for at most, the controls before it included. */
+/** Returns the maximum cost of a chat test case, including the control chats before it. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   if (!allowed(ctx, 'spends')) return { requests: 0, completions: 0 };
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
   const kind = model?.kind;
-  // Each is tried where the one before it led nowhere.
-  const ways = model === undefined || identity === undefined ? 1 : Math.max(1, ctx.contract.chatWays(model, identity).length);
+  // The next endpoint is tried only if the previous one does not know the route.
+  const endpoints = model === undefined || identity === undefined ? 1 : Math.max(1, ctx.contract.chatWays(model, identity).length);
   const isDirect = kind === 'provider' || kind === 'user-provider';
   const nodes = probedNodes(ctx.cluster).length;
-  // A late answer is looked at twice.
-  const looks = ctx.cluster.routes.some((one) => one.expect.maxLatencyMs !== undefined || hasChosenTimeout(ctx.cluster.limits, one))
-    ? 2
-    : 1;
-  const completions =
-    looks * ((ways + (isDirect ? 0 : MAX_MEMBERS)) * (testCase.node === undefined ? nodes : 1) + (testCase.node === undefined ? ways : 0));
+  // A slow response is confirmed by a second chat.
+  const hasTimeLimit = ctx.cluster.routes.some((one) => one.expect.maxLatencyMs !== undefined || hasChosenTimeout(ctx.cluster.limits, one));
+  const attempts = hasTimeLimit ? 2 : 1;
+  const chatsPerNode = endpoints + (isDirect ? 0 : MAX_MEMBERS);
+  // A chat through the balancer is first sent to every node.
+  const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodes + endpoints : chatsPerNode;
+  const completions = attempts * chatsPerAttempt;
   return { requests: completions + nodes * readsBeforeChat(ctx), completions };
 }
 
 /**
- * Splits the bound of a chat on one node. What it reads of the other nodes is the same for all test cases, so a plan counts that once. Otherwise the
- * bound would grow with the square of the nodes.
+ * Splits the maximum cost of a chat on one node into an individual and a shared part. All test cases read the same listings of the other
+ * nodes, so a plan counts those once. Otherwise the cost would grow with the square of the number of nodes.
  */
 export function withSharedReads({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
   if (node === undefined || requests === 0) return [{ requests, completions }];
   const [nodes, perNode] = [probedNodes(ctx.cluster).length, readsBeforeChat(ctx)];
-  const own = { requests: requests - (nodes - 1) * perNode, completions };
-  return nodes === 1 ? [own] : [own, reads(nodes * perNode, 'listings of all nodes')];
+  const individual = { requests: requests - (nodes - 1) * perNode, completions };
+  return nodes === 1 ? [individual] : [individual, reads(nodes * perNode, 'listings of all nodes')];
 }
 
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */

@@ -10,7 +10,7 @@ import { answered, type Response } from '../core/responses.js';
 import { fail, pass, unknown, withData } from '../core/results.js';
 import { knownMaybeNodes } from './root-traffic.js';
 
-/** Codes of chats beside those of any probe. */
+/** The result codes of chats, in addition to those of any probe. */
 export type ChatCode =
   | 'route-unknown'
   | 'provider-unknown'
@@ -22,10 +22,10 @@ export type ChatCode =
   | 'internal-error'
   | 'gateway-error';
 
-/** What is known of a chat. */
+/** The data in the result of a chat. */
 export type ChatData = {
   readonly meaning: ChatMeaning['code'];
-  /** The upstream's name as the balancer says it, where it is no node's. */
+  /** The name of the upstream exactly as the balancer's header gives it. */
   readonly servedRaw: string;
   readonly servedNode: string;
   readonly servedProvider: string;
@@ -35,9 +35,9 @@ export type ChatData = {
   /** The key of the route's `expect` that a well-formed response does not meet, and what the response had instead. */
   readonly unmet: 'status' | 'schema' | 'content';
   readonly received: string;
-  /** Of the model that was asked for: `direct`, `rotation`, `autoselect`, `user-provider` and so on. */
+  /** The kind of the requested model: `direct`, `rotation`, `autoselect`, `user-provider` and so on. */
   readonly kind: string;
-  /** The one provider that it may reach, or all of them. */
+  /** The provider of a direct chat, and all providers that a rotation or autoselect may reach. */
   readonly provider: string;
   readonly candidates: readonly string[];
   /** The candidates of an autoselect that may write the response. */
@@ -51,8 +51,8 @@ export interface ChatKind {
 
 type Data = Partial<ChatData & ProbeData>;
 
-/** Codes of chats that did not complete. What has no code of its own is a name the node does not know. */
-const CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, ChatCode | ProbeCode>> = {
+/** Maps the meaning of a failed chat's response to a result code. */
+const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, ChatCode | ProbeCode>> = {
   refused: 'refused',
   'route-unknown': 'route-unknown',
   'model-malformed': 'route-unknown',
@@ -70,7 +70,7 @@ const CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, ChatCode
   garbage: 'garbage',
 };
 
-/** Where the response came from, as far as it tells: a name that may be any node's tells nothing. */
+/** Returns the upstream that served a response. Omits an unknown name that may be an alias of any node. */
 function* servedData(ctx: CheckContext, { servedBy }: HttpResponse): Judging<Pick<Partial<ChatData>, 'servedRaw' | 'servedNode'>> {
   if (servedBy === undefined) return {};
   if (servedBy.node !== undefined) return { servedRaw: servedBy.raw, servedNode: servedBy.node };
@@ -92,25 +92,27 @@ function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse):
   };
 }
 
-function notCompleted(
+function judgeFailedChat(
   meaning: ChatMeaning,
   code: Exclude<ChatMeaning['code'], 'completed'>,
   evidence: readonly string[],
   data: Data,
 ): TestResult<ChatKind> {
   const reason = `the chat did not complete (${code}): ${meaning.detail}`;
-  if (CODES[code] === 'in-cooldown') return unknown('in-cooldown', reason, evidence, data);
-  const isUpstreams = code === 'upstream-rate-limited' || code === 'upstream-garbled';
-  const by = isUpstreams ? { by: 'upstream' } : code === 'client-rate-limited' ? { by: 'client' } : {};
-  return fail(CODES[code], reason, evidence, { ...data, ...by });
+  if (RESULT_CODES[code] === 'in-cooldown') return unknown('in-cooldown', reason, evidence, data);
+  const isCausedByUpstream = code === 'upstream-rate-limited' || code === 'upstream-garbled';
+  const origin = isCausedByUpstream ? { by: 'upstream' } : code === 'client-rate-limited' ? { by: 'client' } : {};
+  return fail(RESULT_CODES[code], reason, evidence, { ...data, ...origin });
 }
 
-const MAX_QUOTED = 200;
+const MAX_QUOTED_CHARS = 200;
 
-/** The beginning of an answer, on one line. */
-const quoted = ({ text = '' }: ChatMeaning): string => JSON.stringify(text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}…` : text);
+/** Quotes the beginning of a completion on one line. */
+const quoted = ({ text = '' }: ChatMeaning): string =>
+  JSON.stringify(text.length > MAX_QUOTED_CHARS ? `${text.slice(0, MAX_QUOTED_CHARS)}…` : text);
 
-function asExpected(
+/** Compares a response with a route's `expect`. Returns the result code, the reason and further data. */
+function compareWithExpectation(
   ctx: CheckContext,
   { http, view }: Response,
   meaning: ChatMeaning,
@@ -120,9 +122,9 @@ function asExpected(
     const received = meaning.code === 'completed' ? String(http.status) : `${http.status} (${meaning.detail})`;
     return ['unexpected-status', `status ${received} instead of ${expect.status}`, { unmet: 'status', expected: expect.status, received }];
   }
-  const named = expect.schema === undefined ? undefined : ctx.contract.schemas[expect.schema];
+  const schema = expect.schema === undefined ? undefined : ctx.contract.schemas[expect.schema];
   if (http.incomplete === true) return ['garbage', 'the response does not match the schema'];
-  if (named !== undefined && view.json !== undefined && !named.safeParse(view.json).success)
+  if (schema !== undefined && view.json !== undefined && !schema.safeParse(view.json).success)
     return [
       'garbage',
       'the response does not match the schema',
@@ -151,7 +153,7 @@ export const REJECTIONS: readonly ChatMeaning['code'][] = [
 const ANY_COMPLETION: Expectation = { status: 200 };
 
 /**
- * Sends a chat, and judges it against what a route expects, its limits of time and cost left out; without expectation any completion is good.
+ * Sends a chat and judges it against a route's `expect`, except for the latency and token limits. By default any completion passes.
  * @param extra data that every result has
  */
 export function* chatResult(
@@ -168,19 +170,19 @@ export function* chatResult(
   const data = { ...extra, ...(yield* chatData(ctx, meaning, http)) };
   if (expect.status !== 200 && http.status === expect.status) return pass(`status ${http.status}, as the route expects`, evidence, data);
   const isOtherRejection = expect.status !== 200 && REJECTIONS.includes(meaning.code) && !reading.isFromGateway;
-  if (meaning.code !== 'completed' && !isOtherRejection) return notCompleted(meaning, meaning.code, evidence, data);
-  const [code, reason, more] = asExpected(ctx, response.value, meaning, expect);
-  return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...more });
+  if (meaning.code !== 'completed' && !isOtherRejection) return judgeFailedChat(meaning, meaning.code, evidence, data);
+  const [code, reason, mismatchData] = compareWithExpectation(ctx, response.value, meaning, expect);
+  return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...mismatchData });
 }
 
-/** The completion of a chat: id, text and the provider that the response names; undefined where it did not complete. */
+/** The id and text of a completion, and the provider that the response names. */
 export interface Completion {
   readonly id: string | undefined;
   readonly text: string | undefined;
   readonly servedBy?: string;
 }
 
-/** Sends a chat and gives its completion; undefined where it did not complete or has no response. */
+/** Sends a chat and returns its completion, or undefined if it did not complete. */
 export function* completionOf(request: HttpRequest): Judging<Completion | undefined> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return undefined;

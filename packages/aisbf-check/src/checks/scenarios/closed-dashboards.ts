@@ -7,14 +7,14 @@ import { answered } from '../core/responses.js';
 import { notApplicable } from '../core/results.js';
 import { loginRequest } from '../probes/dashboard.js';
 
-/** What no node says to a login: something in front of it closes the dashboard, or opens it to some addresses only. */
-const CLOSED: readonly number[] = [401, 403, 404, 405];
+/** A node never returns these statuses for a login. They come from a proxy that blocks the dashboard, for all or for some addresses. */
+const BLOCKED_STATUSES: readonly number[] = [401, 403, 404, 405];
 
-/** The result of whatever needs the dashboard where every node closes it, as nobody does by accident; undefined where one does not. */
+/** Returns a "not applicable" result if the dashboard is blocked on every node, which must be deliberate. Otherwise returns undefined. */
 export function* closedDashboards(ctx: CheckContext, account: DashboardAccount): Judging<ProbeResult | undefined> {
   const requests = probedNodes(ctx.cluster).map(({ id }) => loginRequest(ctx, id, account));
   const logins = yield* together(requests.map((request) => attempt(answered(request))));
-  if (!logins.every((login) => login.kind === 'value' && CLOSED.includes(login.value.http.status))) return undefined;
+  if (!logins.every((login) => login.kind === 'value' && BLOCKED_STATUSES.includes(login.value.http.status))) return undefined;
   const reason = 'something in front of the nodes closes the dashboard to this machine';
   return notApplicable(
     'inconclusive',

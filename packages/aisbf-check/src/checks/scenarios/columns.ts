@@ -8,7 +8,7 @@ import { shared } from '../core/shared.js';
 import { withoutResponse } from '../core/without-response.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** Columns of the tables that the contract lives by: the released software keeps no schema version, so these are its fingerprint. */
+/** Builds the query for the columns of the tables that this tool depends on. AISBF stores no schema version, so the columns identify it. */
 export function columnsRequest(ctx: CheckContext): SqlRequest {
   const tables = Object.keys(ctx.contract.requiredColumns);
   const columns = `table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name IN (${tables.map(() => '?').join(', ')})`;
@@ -22,8 +22,8 @@ export function columnsRequest(ctx: CheckContext): SqlRequest {
   return { ...request, optionalColumns: ['s'] };
 }
 
-/** Columns that the account is not shown, by table; undefined where the columns were not read. Tables that are whole are left out. */
-function notShown(
+/** Returns the required columns that the query did not list, by table, or undefined if the query failed. Omits complete tables. */
+function unlistedColumns(
   ctx: CheckContext,
   { outcome }: Observation,
 ): readonly (readonly [table: string, columns: readonly string[]])[] | undefined {
@@ -34,27 +34,27 @@ function notShown(
     .filter(([, columns]) => columns.length > 0);
 }
 
-const readingOf = (table: string, columns: readonly string[]): SqlRequest =>
+const selectColumnsRequest = (table: string, columns: readonly string[]): SqlRequest =>
   sqlRequest({ title: `columns of ${table} that are not shown`, sql: `SELECT ${columns.join(', ')} FROM ${table} LIMIT 0` });
 
-/** Columns that are not there, and what to say of tables that the account may not look into. */
+/** The columns that do not exist, and the results for tables that the account may not read (`hidden`). */
 export interface Missing {
   readonly columns: Readonly<Record<string, readonly string[]>>;
   readonly hidden: readonly { readonly table: string; readonly verdict: ProbeResult }[];
 }
 
 /**
- * What is missing, by table; undefined where the columns were not read. MySQL lists only those columns that the account has a right to, so those
- * that are not shown are read: one that is not there fails, one without the right is denied.
+ * Finds the required columns that the database lacks. Returns undefined if the columns could not be listed. MySQL lists only columns that
+ * the account may access, so unlisted ones are selected as a control: the error shows whether they are missing or access is denied.
  */
 export const missingColumns = shared(
   () => '',
   function* (ctx, _: undefined): Judging<Missing | undefined> {
-    const lacks = notShown(ctx, yield* observe(columnsRequest(ctx)));
-    if (lacks === undefined) return undefined;
-    const read = yield* observeAll(lacks.map(([table, names]) => readingOf(table, names)));
-    const found = lacks.flatMap(([table, names], at) => {
-      const control = read[at];
+    const unlisted = unlistedColumns(ctx, yield* observe(columnsRequest(ctx)));
+    if (unlisted === undefined) return undefined;
+    const controls = yield* observeAll(unlisted.map(([table, names]) => selectColumnsRequest(table, names)));
+    const found = unlisted.flatMap(([table, names], index) => {
+      const control = controls[index];
       const verdict = control === undefined ? undefined : withoutResponse(control.question, control.outcome);
       // Records of older versions have no control.
       const isMissing = verdict?.data.because === 'not-asked' || saysMissing(verdict?.data.message);

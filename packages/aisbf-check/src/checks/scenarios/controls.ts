@@ -14,7 +14,7 @@ type Caller = { readonly identity: Identity; readonly model: ModelRef };
 const canCall = (ctx: CheckContext, { identity, model }: Caller): boolean =>
   ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
 
-/** Who is declared to call a provider directly, by the provider. Every chat of a rotation asks for it. */
+/** Indexes the declared direct callers by provider. It is cached, because every chat of a rotation needs it. */
 const declaredCallers = oncePer((ctx: CheckContext): Readonly<Partial<Record<string, readonly Caller[]>>> => {
   const direct = completingRoutes(ctx.cluster).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
@@ -27,23 +27,23 @@ const declaredCallers = oncePer((ctx: CheckContext): Readonly<Partial<Record<str
   return groupBy(direct, ({ model }) => model.id);
 });
 
-/** Declared direct routes to the provider first, the member's own model first among them. */
-function callers(ctx: CheckContext, to: Destination, member: Member): readonly Caller[] {
+/** Returns the possible callers of a member, best first: declared routes with the member's model, other declared routes, then any identity. */
+function rankedCallers(ctx: CheckContext, to: Destination, member: Member): readonly Caller[] {
   const model: ModelRef = { kind: 'provider', id: member.provider, model: member.model };
   if (to.kind === 'neighbour') {
     const probe = ctx.cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     return probe === undefined ? [] : [{ identity: probe.identity, model }];
   }
   const declared = declaredCallers(ctx)[member.provider] ?? [];
-  const sameModel = (caller: Caller): number => (caller.model.kind === 'provider' && caller.model.model === member.model ? 0 : 1);
-  const byKind = ctx.cluster.identities.toSorted((a, b) => Number(a.kind === 'user') - Number(b.kind === 'user'));
-  return [...declared.toSorted((a, b) => sameModel(a) - sameModel(b)), ...byKind.map((identity) => ({ identity, model }))];
+  const modelRank = (caller: Caller): number => (caller.model.kind === 'provider' && caller.model.model === member.model ? 0 : 1);
+  const usersLast = ctx.cluster.identities.toSorted((a, b) => Number(a.kind === 'user') - Number(b.kind === 'user'));
+  return [...declared.toSorted((a, b) => modelRank(a) - modelRank(b)), ...usersLast.map((identity) => ({ identity, model }))];
 }
 
 function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
-  const able = callers(ctx, to, member).filter((caller) => canCall(ctx, caller));
-  let chosen = able[0];
-  for (const caller of able) {
+  const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
+  let chosen = candidates[0];
+  for (const caller of candidates) {
     if (yield* isRefusedThere(ctx, to, caller.identity)) continue;
     chosen = caller;
     break;
@@ -54,10 +54,11 @@ function* controlOf(ctx: CheckContext, to: Destination, member: Member): Judging
 }
 
 /**
- * A direct chat for each provider among the members, through that destination: the declared direct route's own probe where there is one,
- * else `provider/model` by the first identity that can. Providers that nobody can address directly have none.
+ * Builds the control chats of a rotation: one direct chat for each provider among its members, which shows whether that provider works.
+ * A declared direct route is reused if there is one. Otherwise the first suitable identity requests `provider/model`. A provider that no
+ * identity can call directly gets no control.
  */
 export function* controlsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
-  const firsts = [...new Map(members.toReversed().map((member) => [member.provider, member])).values()].toReversed();
-  return (yield* together(firsts.map((member) => controlOf(ctx, to, member)))).flat();
+  const firstMemberPerProvider = [...new Map(members.toReversed().map((member) => [member.provider, member])).values()].toReversed();
+  return (yield* together(firstMemberPerProvider.map((member) => controlOf(ctx, to, member)))).flat();
 }

@@ -3,19 +3,20 @@ import type { CheckContext } from '../core/check.js';
 import { isProductionName } from './production.js';
 
 /**
- * Nodes keep nothing of what is looked up in the database (docs/internals/aisbf 2), so they show a change at once; the rest is for databases that
- * copy to one another.
+ * Nodes do not cache database lookups (docs/internals/aisbf 2), so they show a change at once. The 5 seconds allow for replication between
+ * databases.
  */
-const DEFAULT: Convergence = { withinSeconds: 5, inProduction: false };
+const DEFAULT_SETTINGS: Convergence = { withinSeconds: 5, inProduction: false };
 
-const declared = (ctx: CheckContext): Convergence => ctx.cluster.convergence ?? DEFAULT;
+const settingsOf = (ctx: CheckContext): Convergence => ctx.cluster.convergence ?? DEFAULT_SETTINGS;
 
-export const windowMs = (ctx: CheckContext): number => declared(ctx).withinSeconds * 1000;
+/** Returns the time within which every node must show a change. */
+export const windowMs = (ctx: CheckContext): number => settingsOf(ctx).withinSeconds * 1000;
 
-/** Why changes must not be tried here; undefined where they may. Besides, `mutates` has to be allowed. */
+/** Returns the reason why test changes are forbidden in this environment, or undefined. They also need the permission `mutates`. */
 export function notForHere(ctx: CheckContext): string | undefined {
   const { environment } = ctx.cluster;
   const isProduction = ctx.legacyWrites ? environment.toLowerCase() === 'production' : isProductionName(environment);
-  if (!isProduction || declared(ctx).inProduction) return undefined;
+  if (!isProduction || settingsOf(ctx).inProduction) return undefined;
   return `changes are tried in labs and staging only, and this environment is called ${environment} (convergence.inProduction: true lifts that)`;
 }

@@ -9,25 +9,28 @@ import { globalIdentities, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { asIdentity, asNobody, emptyChat, getRequest, longResponse } from '../probes/http.js';
 
-/** Whether responses arrive as clients request them: compressed, and long. The same for a node and for the balancer. */
-
+/** The result codes of the delivery test, which checks that compressed and long responses arrive intact from a node or the balancer. */
 export interface DeliveryKind {
   readonly code: 'wrong-encoding' | 'truncated';
   readonly data: Readonly<Record<never, never>>;
 }
 
-/** A node repeats the padding three times. The first passes firewalls that inspect 8 kB; the second gives more than the 64 kB that proxies buffer. */
+/**
+ * A node repeats the padding 3 times in its response. The small padding passes firewalls that inspect 8 kB. The large one yields more than
+ * the 64 kB that proxies buffer.
+ */
 export const PADDING_BYTES = 3000;
 const LARGE_PADDING_BYTES = 24_000;
-/** One response may be cut by a restart. */
+/** A single response may be truncated by a restart, so a failure must repeat. */
 const ATTEMPTS = 3;
-/** Of three forms, each attempt with its control. */
+/** There are 3 variants, and each attempt also sends a control request. */
 export const DELIVERY_REQUESTS = 3 * 2 * ATTEMPTS;
 
-interface Form {
+/** One kind of response to test, and the code that is reported if it is unreadable. */
+interface Variant {
   readonly code: DeliveryKind['code'];
   readonly request: (to: Destination) => HttpRequest;
-  /** The same without what is tested. */
+  /** Builds the same request without the feature under test. */
   readonly control: (to: Destination) => HttpRequest;
 }
 
@@ -40,26 +43,34 @@ const withGzip = (request: HttpRequest): HttpRequest => ({
 const repeated = (request: HttpRequest, nth: number): HttpRequest =>
   nth === 0 ? request : { ...request, key: `${request.key} attempt ${nth + 1}` };
 
-function formsFor(ctx: CheckContext, place: Destination): readonly Form[] {
+function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[] {
   const root = (to: Destination): HttpRequest => getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path });
-  const compressed = (control: Form['control']): Form => ({ code: 'wrong-encoding', request: (to) => withGzip(control(to)), control });
+  const compressed = (control: Variant['control']): Variant => ({
+    code: 'wrong-encoding',
+    request: (to) => withGzip(control(to)),
+    control,
+  });
   const [caller] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
   if (caller === undefined) return [compressed(root)];
   const [bearer, path] = [asIdentity(caller.id), ctx.contract.chatPath(caller.username)];
-  const takesLarge = place.kind === 'balancer' && (ctx.cluster.entry?.maxBodyBytes ?? 0) >= 2 * LARGE_PADDING_BYTES;
+  const acceptsLargeBody = target.kind === 'balancer' && (ctx.cluster.entry?.maxBodyBytes ?? 0) >= 2 * LARGE_PADDING_BYTES;
   const long = (bytes: number) => (to: Destination) => longResponse(to, bearer, path, bytes);
   return [
     compressed(root),
     compressed(long(PADDING_BYTES)),
-    { code: 'truncated', request: long(takesLarge ? LARGE_PADDING_BYTES : PADDING_BYTES), control: (to) => emptyChat(to, bearer, path) },
+    {
+      code: 'truncated',
+      request: long(acceptsLargeBody ? LARGE_PADDING_BYTES : PADDING_BYTES),
+      control: (to) => emptyChat(to, bearer, path),
+    },
   ];
 }
 
-/** What is sent to a healthy place. */
+/** Returns the requests that are sent if nothing fails. */
 export const deliveryRequests = (ctx: CheckContext, to: Destination): readonly HttpRequest[] =>
-  formsFor(ctx, to).map(({ request }) => ({ ...request(to), isOptional: true }));
+  variantsFor(ctx, to).map(({ request }) => ({ ...request(to), isOptional: true }));
 
-/** Why a client cannot read a response that began as JSON; undefined where it can, and where something else went wrong. */
+/** Returns why a client cannot read a JSON response. Returns undefined if it is readable, or if it failed for an unrelated reason. */
 function defectOf({ http, lost }: Exchange): string | undefined {
   if (lost === 'body-timeout') return 'the body stalls';
   if (http === undefined || !responseView(http).contentType.includes('json')) return undefined;
@@ -76,10 +87,10 @@ function* send(request: HttpRequest): Judging<Exchange> {
 
 const isReadable = ({ http }: Exchange): boolean => http !== undefined && (http.truncated || responseView(http).json !== undefined);
 
-function* judgeForm(
-  { code, request, control }: Form,
+function* judgeVariant(
+  { code, request, control }: Variant,
   to: Destination,
-  behind: readonly Destination[],
+  backendNodes: readonly Destination[],
 ): Judging<TestResult<DeliveryKind> | undefined> {
   const attempts = Array.from({ length: ATTEMPTS }, (_, nth) => repeated(request(to), nth));
   let defect: string | undefined;
@@ -89,30 +100,30 @@ function* judgeForm(
     if (defect === undefined || (code === 'truncated' && exchange.http?.undecodable === true)) return undefined;
     if (!isReadable(yield* send(repeated(control(to), nth)))) return undefined;
   }
-  const direct = yield* together(behind.map((node) => send(request(node))));
+  const direct = yield* together(backendNodes.map((node) => send(request(node))));
   if (direct.some((one) => defectOf(one) !== undefined) || (direct.length > 0 && !direct.some(isReadable))) return undefined;
-  const what = code === 'truncated' ? 'long responses' : 'responses to requests that accept gzip';
+  const responseKind = code === 'truncated' ? 'long responses' : 'responses to requests that accept gzip';
   const where = to.kind === 'balancer' ? 'through the balancer' : `of ${destinationName(to)}`;
-  const others = direct.length === 0 ? '' : '; the nodes deliver them directly';
+  const directNote = direct.length === 0 ? '' : '; the nodes deliver them directly';
   return fail(
     code,
-    `${ATTEMPTS} of ${ATTEMPTS} ${what} ${where} are unreadable: ${defect}${others}`,
+    `${ATTEMPTS} of ${ATTEMPTS} ${responseKind} ${where} are unreadable: ${defect}${directNote}`,
     attempts.map(({ key }) => key),
   );
 }
 
 /**
- * Undefined where every form arrives.
- * @param behind the nodes behind a balancer: it is not at fault for what one of them does directly too
+ * Tests that compressed and long responses arrive intact. Returns the first failure, or undefined if all arrive.
+ * @param backendNodes the nodes behind a balancer. The balancer is not at fault for a defect that a node also shows directly.
  */
 export function* judgeDelivery(
   ctx: CheckContext,
   to: Destination,
-  behind: readonly Destination[] = [],
+  backendNodes: readonly Destination[] = [],
 ): Judging<TestResult<DeliveryKind> | undefined> {
   yield* observeAll(deliveryRequests(ctx, to));
-  for (const form of formsFor(ctx, to)) {
-    const failure = yield* judgeForm(form, to, behind);
+  for (const variant of variantsFor(ctx, to)) {
+    const failure = yield* judgeVariant(variant, to, backendNodes);
     if (failure !== undefined) return failure;
   }
   return undefined;

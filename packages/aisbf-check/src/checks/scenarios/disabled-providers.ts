@@ -10,17 +10,17 @@ import { controlsFor } from './controls.js';
 import type { Members } from './members.js';
 import { meaningOf } from './ways.js';
 
-/** Why nodes refuse a provider without calling it. Before 0.99.92 their 503 does not say (docs/internals/aisbf D4). */
+/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (docs/internals/aisbf D4). */
 export interface Disabled {
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
-  /** What the stores say of it, for a person. */
+  /** The evidence from MySQL and Redis, as sentences for the report. */
   readonly facts: readonly string[];
 }
 
-/** The key of a cooldown outlives it by so much. */
+/** The Redis key of a cooldown expires this much later than the cooldown itself. */
 const KEY_OUTLIVES_SECONDS = 60;
 
-/** Where the stores keep it: the switch, a usage limit, a cooldown. */
+/** Builds the reads for the 3 causes: a manual switch and a usage limit in MySQL, and a cooldown in Redis. */
 function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provider: string) {
   const inventory = mysql === undefined ? undefined : contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
   const sql = 'SELECT user_id, provider_id, disabled_until FROM provider_disabled_state WHERE disabled_until > UNIX_TIMESTAMP() LIMIT 500';
@@ -31,13 +31,18 @@ function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provide
   };
 }
 
-/** From the node's refusal of a direct chat, and from what {@link lookUpDisabled} read. */
-export function whyDisabled(ctx: CheckContext, chat: HttpRequest, { code, detail }: ChatMeaning, seen: Pick<Responses, 'get'>): Disabled {
+/** Determines the cause from the node's rejection of a direct chat and from the reads of {@link lookUpDisabled}. */
+export function whyDisabled(
+  ctx: CheckContext,
+  chat: HttpRequest,
+  { code, detail }: ChatMeaning,
+  responses: Pick<Responses, 'get'>,
+): Disabled {
   const { provider = '' } = chat.factors;
-  // A user's own provider has a name of another form among those that a chat may reach.
+  // A user's provider appears in `providers` as `user/<name>/<id>`, so only a global provider matches here.
   const isGlobal = chat.chat?.providers?.includes(provider) === true;
   const responseTo = (read: ReadRequest | undefined) => {
-    const outcome = read && seen.get(read.key)?.outcome;
+    const outcome = read && responses.get(read.key)?.outcome;
     return outcome?.kind === 'answered' ? outcome.answer : undefined;
   };
   const rowIn = (read: ReadRequest | undefined) => {
@@ -64,7 +69,7 @@ export function whyDisabled(ctx: CheckContext, chat: HttpRequest, { code, detail
 
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';
 
-/** Reads in the declared stores why a node refused a direct chat; undefined where it did not. */
+/** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
 export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<Disabled | undefined> {
   const { provider } = chat.factors;
   const meaning = yield* meaningOf(chat);
@@ -74,19 +79,19 @@ export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<D
 }
 
 /**
- * Sends the direct controls, and gives the providers that a chat over these members can reach there. A node passes over a member that is switched
- * off or does not exist, so no chat can harm that one. A cooldown may end at any moment.
+ * Sends a direct control chat to each member of a route, and returns the providers that the route can reach. A node skips members that are
+ * disabled manually or do not exist, so a chat cannot harm them. A provider in cooldown still counts, as its cooldown may end at any moment.
  */
 export function* reachableProviders(ctx: CheckContext, to: Destination, { members, providers }: Members): Judging<readonly string[]> {
   const controls = yield* controlsFor(ctx, to, members);
   yield* observeAll(controls);
   if (to.kind !== 'node') return providers;
-  const passedOver = new Set<string | undefined>();
+  const skipped = new Set<string | undefined>();
   for (const control of controls) {
-    // A user may be told "not found" of a provider that only administrators can call directly.
+    // A user may get "not found" for a provider that only administrators can call directly.
     const seesAll = identityOf(ctx.cluster, control.factors.identity ?? '')?.kind === 'global';
     const isMissing = seesAll && (yield* meaningOf(control))?.code === 'provider-unknown';
-    if (isMissing || (yield* lookUpDisabled(ctx, control))?.by === 'hand') passedOver.add(control.factors.provider);
+    if (isMissing || (yield* lookUpDisabled(ctx, control))?.by === 'hand') skipped.add(control.factors.provider);
   }
-  return providers.filter((provider) => !passedOver.has(provider));
+  return providers.filter((provider) => !skipped.has(provider));
 }

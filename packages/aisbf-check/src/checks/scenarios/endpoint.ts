@@ -9,7 +9,7 @@ import { needMissing, undeclared, worst } from '../core/results.js';
 import { byName, shared } from '../core/shared.js';
 import { asIdentity, asNobody, getRequest, tokenProbe, toNode } from '../probes/http.js';
 
-/** What was read of the cluster, and the keys of the probes that it stands on. */
+/** A value that was read from the cluster, with the keys of the probes that it came from. */
 export interface Reading<T> {
   readonly value: T;
   readonly evidence: readonly string[];
@@ -18,39 +18,39 @@ export interface Reading<T> {
 const schemaOf = (ctx: CheckContext, endpoint: EndpointId | undefined) =>
   endpoint === undefined ? undefined : ctx.contract.endpoints[endpoint].schema;
 
-/** The body of a GET, judged by the schema of that endpoint where one is named. */
+/** Sends a GET and returns its JSON body. If an endpoint is given, the body must match its schema. */
 export function* bodyOf(ctx: CheckContext, request: HttpRequest, endpoint?: EndpointId): Judging<Reading<unknown>> {
   return { value: yield* jsonOf(ctx, request, schemaOf(ctx, endpoint)), evidence: [request.key] };
 }
 
-/** The token probes of all global identities on one node. */
+/** Builds a token probe on one node for each global identity. */
 export const globalProbes = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   globalIdentities(ctx.cluster).map((identity) => tokenProbe(ctx, toNode(node), asIdentity(identity.id)));
 
-/** What each global identity's probe came to on a node. */
+/** Sends those probes and returns the outcome of each. */
 const globalReadings = shared(
   byName,
   (ctx, node: string): Judging<readonly Attempt<unknown>[]> =>
     together(globalProbes(ctx, node).map((request) => attempt(jsonOf(ctx, request, schemaOf(ctx, ctx.contract.tokenProbe))))),
 );
 
-/** The worst result of those that ended early; undefined where none did. */
-export const worstOf = (read: readonly Attempt<unknown>[]): ProbeResult | undefined =>
-  worst(read.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : [])));
+/** Returns the worst result among the attempts that ended early, or undefined if none did. */
+export const worstOf = (attempts: readonly Attempt<unknown>[]): ProbeResult | undefined =>
+  worst(attempts.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : [])));
 
 /**
- * The first declared global identity that this very node accepts. Ends the test case where it accepts none: as the node's own failure where it
- * does not answer or another node accepts one, else as a missing need.
+ * Returns the first declared global identity that this node accepts. If it accepts none, the test case ends: as a failure if the node does
+ * not respond or another node accepts one, otherwise as not evaluated.
  */
 export const acceptedGlobal = shared(byName, function* (ctx, node: string): Judging<Reading<string>> {
   const globals = globalIdentities(ctx.cluster);
   if (globals.length === 0) end(undeclared('global', 'no global identity is declared'));
-  const read = yield* globalReadings(ctx, node);
-  const first = read.findIndex(({ kind }) => kind === 'value');
-  const identity = globals[first];
+  const attempts = yield* globalReadings(ctx, node);
+  const acceptedIndex = attempts.findIndex(({ kind }) => kind === 'value');
+  const identity = globals[acceptedIndex];
   if (identity !== undefined)
-    return { value: identity.id, evidence: globalProbes(ctx, node).flatMap(({ key }, at) => (at === first ? [key] : [])) };
-  const result = worstOf(read);
+    return { value: identity.id, evidence: globalProbes(ctx, node).flatMap(({ key }, index) => (index === acceptedIndex ? [key] : [])) };
+  const result = worstOf(attempts);
   if (result !== undefined && result.code !== 'refused') end(result);
   const others = probedNodes(ctx.cluster).filter(({ id }) => id !== node);
   const elsewhere = yield* together(others.map(({ id }) => globalReadings(ctx, id)));
@@ -58,20 +58,20 @@ export const acceptedGlobal = shared(byName, function* (ctx, node: string): Judg
   return end(needMissing('a global identity that is accepted', 'no node accepts a declared global identity', result?.evidence ?? []));
 });
 
-/** Who reads an endpoint of a node: nobody where it is open, else the first global identity that the node accepts. */
+/** Returns the credentials for an endpoint of a node: none if it is public, otherwise the first global identity that the node accepts. */
 export function* readerOf(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Bearer> {
   if (ctx.contract.endpoints[endpoint].auth === 'open') return asNobody;
   const { value } = yield* acceptedGlobal(ctx, node);
   return asIdentity(value);
 }
 
-/** A contract endpoint of one node. */
+/** Reads one of AISBF's known endpoints from a node. */
 export function* nodeEndpoint(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<unknown>> {
   const bearer = yield* readerOf(ctx, node, endpoint);
   return yield* bodyOf(ctx, getRequest(ctx, { to: toNode(node), bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
 }
 
-/** A contract endpoint of a node or of a neighbour's; a neighbour is asked with the identity declared for it. */
+/** Reads a known endpoint from any destination. A neighbour (a node of another environment) is read with the identity declared for it. */
 export function* endpointOf(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Reading<unknown>> {
   if (to.kind === 'node') return yield* nodeEndpoint(ctx, to.id, endpoint);
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : asNobody;

@@ -12,18 +12,18 @@ import { requestsToMeetAll } from './balancer-roots.js';
 import { sendRoots } from './root-request.js';
 import { type BalancedRequest, originsOf, rootTraffic } from './root-traffic.js';
 
-/** An address of the networks that are kept for tests of devices (198.18.0.0/15, RFC 2544), so it is nobody's. Neighbours have networks of their own. */
+/** Derives an unused address from the range for benchmarks (198.18.0.0/15, RFC 2544). Similar names get different subnets. */
 function addressOf(name: string): string {
   const [network = 0, third = 0, host = 0] = Buffer.from(digest(name), 'hex');
   return `198.${18 + (network % 2)}.${third}.${1 + (host % 254)}`;
 }
 
-/** With fewer, a token would often reach only one node by chance. */
+/** With fewer requests, a token would often reach only one node by chance. */
 const MIN_REQUESTS_PER_TOKEN = 4;
 
 /**
- * The public root through the balancer, each time as another client: with a query and a forwarded address of its own, and from another address of this
- * machine where that is possible. The declared tokens share the requests: a guard would count made-up ones as guesses.
+ * Builds `GET /` requests through the balancer that each look like a different client: the query, the forwarded address and, if possible,
+ * the source address differ. They use the declared tokens, because brute-force protection would count made-up tokens as guesses.
  */
 export const freshClientRoots = oncePer((ctx: CheckContext): readonly HttpRequest[] => {
   const length = requestsToMeetAll(probedNodes(ctx.cluster).length);
@@ -32,9 +32,9 @@ export const freshClientRoots = oncePer((ctx: CheckContext): readonly HttpReques
     const name = `client-${nth + 1}`;
     const caller = callers[Math.floor((nth * callers.length) / length)];
     const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([ctx.seed, name], 12)}`;
-    // Stored records have their responses under the key of a request with a made-up token.
-    const former = getRequest(ctx, { to: { kind: 'balancer' }, bearer: { kind: 'ephemeral', name }, path, fresh: true, nth: name });
-    return from({ ...former, bearer: caller === undefined ? asNobody : asIdentity(caller.id) }, addressOf(name), nth);
+    // The key is that of a request with a made-up token, because stored records have their responses under that key.
+    const keyedRequest = getRequest(ctx, { to: { kind: 'balancer' }, bearer: { kind: 'ephemeral', name }, path, fresh: true, nth: name });
+    return fromClientAddress({ ...keyedRequest, bearer: caller === undefined ? asNobody : asIdentity(caller.id) }, addressOf(name), nth);
   });
 });
 
@@ -44,22 +44,22 @@ export const isAffinityByToken = (requests: readonly BalancedRequest[]): boolean
     (ofToken) => new Set(ofToken.flatMap(({ served }) => served?.node ?? [])).size <= 1,
   );
 
-const from = (request: HttpRequest, address: string, nth: number): HttpRequest => ({
+const fromClientAddress = (request: HttpRequest, address: string, nth: number): HttpRequest => ({
   ...request,
   headers: { 'x-forwarded-for': address, 'x-real-ip': address },
   fromAddress: nth + 1,
 });
 
-/** The same where the root is closed: chats with nothing in them, all with a token that is known, so that nothing takes them for guesses. */
+/** Builds empty chats for a balancer whose root is closed. All use a valid token, so that they do not count as guesses. */
 const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
   balancerChats(ctx)
     .slice(0, requestsToMeetAll(probedNodes(ctx.cluster).length))
     .map(({ inTurn: _, ...request }, nth) => ({
-      ...from(request, addressOf(`client-${nth + 1}`), nth),
+      ...fromClientAddress(request, addressOf(`client-${nth + 1}`), nth),
       key: `${request.key} from another address`,
     }));
 
-/** Where the balancer sends other clients than this one. Asked only where a node got nothing from this one. */
+/** Finds out which nodes other clients reach through a sticky balancer. It is used only if a node got no request from this client. */
 export const freshClients = shared(
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {

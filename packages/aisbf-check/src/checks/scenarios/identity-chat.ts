@@ -1,15 +1,15 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 
-/** A chat as an identity sends it, wherever it goes. */
+/** Describes a chat independently of its destination: which identity requests which model. */
 export interface Chat {
   readonly identity: Identity;
   readonly model: ModelRef;
-  /** See `ChatOptions`. */
+  /** The route's `expect.prompt`, which replaces the default prompt. */
   readonly routePrompt?: string;
   readonly stream?: true;
-  /** See `ChatHarm`. */
+  /** The release may drop the end of this stream, so a missing end is not a failure. */
   readonly mayEndEarly?: true;
-  /** See `ChatOptions`. */
+  /** Repeats the chat once if its response exceeds the latency limit of its routes. */
   readonly lookTwice?: true;
 }

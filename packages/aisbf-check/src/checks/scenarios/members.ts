@@ -9,22 +9,25 @@ import { needMissing } from '../core/results.js';
 import { ownCandidates } from '../probes/chat.js';
 import { endpointOf } from './endpoint.js';
 
-/** Whom a chat may reach, the selecting of an autoselect included. */
+/** The providers that a chat may reach, including the one that an autoselect calls to choose a model. */
 export interface Members {
   readonly members: readonly Member[];
-  /** Ids of the members' providers; a user's own provider has no member, but an id of its own kind here. */
+  /** The ids of the members' providers. A user's provider is not in `members`, but appears here as `user/<name>/<id>`. */
   readonly providers: readonly string[];
-  /** The providers that may write the response, without those that only select. Left out: all providers. */
+  /** The providers that may write the response, without those that only select. Defaults to `providers`. */
   readonly responders?: readonly string[];
-  /** Every provider that an autoselect's listing names, also as its fallback or its selection model. Left out: all providers. */
+  /** Every provider that an autoselect's listing names, including its fallback and its selection model. Defaults to `providers`. */
   readonly listed?: readonly string[];
 }
 
-const reached = (members: readonly Member[]): Members => ({ members, providers: [...new Set(members.map(({ provider }) => provider))] });
+const withProviders = (members: readonly Member[]): Members => ({
+  members,
+  providers: [...new Set(members.map(({ provider }) => provider))],
+});
 
 /**
- * The released software does not tell an autoselect's selection model. It may be any provider, so those that the cluster file asks
- * directly anyway have to be in order before an autoselect is asked.
+ * AISBF does not list an autoselect's selection model, so it may be any provider. All providers that the cluster file calls directly must
+ * therefore work before an autoselect is called.
  */
 const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
   completingRoutes(ctx.cluster).flatMap((route) => {
@@ -35,29 +38,30 @@ const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
 function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<Members> {
   const autoselects = yield* endpointOf(ctx, to, 'autoselects');
   const rotations = ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value);
-  const chosen = ctx.contract.autoselectsOf(autoselects.value).get(id);
-  if (chosen === undefined) return reached([]);
-  const selectors = chosen.selector !== undefined ? [chosen.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
-  const choices = chosen.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
+  const autoselect = ctx.contract.autoselectsOf(autoselects.value).get(id);
+  if (autoselect === undefined) return withProviders([]);
+  const selectors = autoselect.selector !== undefined ? [autoselect.selector] : to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
+  const choices = autoselect.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
   const providersOf = (route: string): readonly string[] => {
     const model = ctx.contract.parseModel(route);
     if (!rotations.has(route) && model?.kind === 'provider') return [model.id];
-    return reached(rotations.get(route) ?? rotations.get(model?.id ?? '') ?? []).providers;
+    return withProviders(rotations.get(route) ?? rotations.get(model?.id ?? '') ?? []).providers;
   };
-  const routes = [...chosen.rotations, fallbackOf(autoselects.value, id) ?? ''];
-  const listed = [...routes.flatMap(providersOf), ...(chosen.selector === undefined ? [] : [chosen.selector.provider])];
-  return { ...reached([...choices, ...selectors]), responders: reached(choices).providers, listed };
+  const routes = [...autoselect.rotations, fallbackOf(autoselects.value, id) ?? ''];
+  const listed = [...routes.flatMap(providersOf), ...(autoselect.selector === undefined ? [] : [autoselect.selector.provider])];
+  return { ...withProviders([...choices, ...selectors]), responders: withProviders(choices).providers, listed };
 }
 
 /**
- * The providers a model may reach through that very destination, from its own listings. An id that the destination does not list reaches
- * nobody. Ends the test case where the listings cannot be read.
+ * Returns the providers that a model may reach, according to the destination's listings. A model that is not listed reaches none. Ends the
+ * test case if the listings cannot be read.
  */
 export function* membersOf(ctx: CheckContext, to: Destination, model: ModelRef, identity: Identity): Judging<Members> {
-  const own = ownCandidates(model, identity);
-  if (own !== undefined) return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: own };
+  const direct = ownCandidates(model, identity);
+  if (direct !== undefined)
+    return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
   if (model.kind === 'rotation')
-    return reached(ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value).get(model.id) ?? []);
+    return withProviders(ctx.contract.rotationsOf((yield* endpointOf(ctx, to, 'rotations')).value).get(model.id) ?? []);
   if (model.kind === 'autoselect') return yield* autoselectMembers(ctx, to, model.id);
   const reason = `which providers ${model.kind} ${model.id} reaches is not listed anywhere`;
   return end(needMissing('the members of a user rotation', reason));

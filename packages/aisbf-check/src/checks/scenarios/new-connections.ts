@@ -2,10 +2,10 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 
-/** Of so many new connections in a row, one that loses every third loses two, whatever other probes are under way. */
+/** A node that drops every third connection drops 2 of 6 consecutive ones, regardless of other probes in flight. */
 const CONNECTIONS = 6;
 
-/** The public root of a node, each time on a connection of its own: a pool that keeps its connections never sees that new ones are lost. */
+/** Builds `GET /` requests to a node, each on a new connection. Pooled connections would hide that new connections are dropped. */
 export const connectionRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   Array.from({ length: CONNECTIONS }, (_, index) =>
     getRequest(ctx, {

@@ -8,15 +8,15 @@ import { shared } from '../core/shared.js';
 import { loginRequest } from '../probes/dashboard.js';
 import type { Reading } from './endpoint.js';
 
-/** Logs an account in on every node, and gives the nodes that accept it. */
+/** Logs in to the dashboard of every node, and returns the nodes that accept the account. */
 export const openDashboards = shared(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Reading<readonly string[]>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const requests = nodes.map((node) => loginRequest(ctx, node, account));
     const responses = yield* together(requests.map((request) => attempt(answered(request))));
-    const value = nodes.filter((_, at) => {
-      const response = responses[at];
+    const value = nodes.filter((_, index) => {
+      const response = responses[index];
       if (response?.kind !== 'value') return false;
       const { view, http } = response.value;
       return loginMeaning(view, http.headers['location']) === 'logged-in';

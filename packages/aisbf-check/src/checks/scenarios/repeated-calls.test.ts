@@ -28,26 +28,26 @@ function controlsOf(failing: readonly string[], { observeMs = 1, alsoFails = '' 
 
 const byNode = (controls: ReturnType<typeof controlsOf>) => countBy(controls, ({ factors }) => String(factors.node));
 
-it('calls a provider that failed through one node through the others, each time with a new prompt', () => {
+it('repeats calls through the other nodes, each with a new prompt, if a provider failed through one node', () => {
   const controls = controlsOf(['aisbf-3']);
   expect(byNode(controls)).toEqual({ 'aisbf-1': 8, 'aisbf-2': 8 });
   expect(new Set(controls.map(({ factors }) => factors.provider))).toEqual(new Set(['alpha']));
   expect(new Set(controls.map(({ body }) => JSON.stringify(body))).size).toBe(16);
 });
 
-it('leaves a node alone after its first failure, and ends with the next completion', () => {
+it('skips a node after its first failure, and stops at the next completion', () => {
   expect(byNode(controlsOf(['aisbf-3'], { alsoFails: 'control 2' }))).toEqual({ 'aisbf-1': 2, 'aisbf-2': 2 });
 });
 
 it.each([
   ['nothing fails', [], 1],
-  ['it fails through two nodes', ['aisbf-2', 'aisbf-3'], 1],
-  ['the run does not observe', ['aisbf-3'], 0],
-])('sends none where %s', (_, failing, observeMs) => {
+  ['the provider fails through two nodes', ['aisbf-2', 'aisbf-3'], 1],
+  ['observeMs is 0', ['aisbf-3'], 0],
+])('repeats no call if %s', (_, failing, observeMs) => {
   expect(controlsOf(failing, { observeMs })).toEqual([]);
 });
 
-it('stands in the dry run', () => {
+it('is counted in the dry run', () => {
   const completions = (observeMs: number) =>
     planRun(checks, contextOf(healthy(), observing(observeMs)), undefined, () => undefined).worstCase.completions;
   expect(completions(1) - completions(0)).toBe(16);

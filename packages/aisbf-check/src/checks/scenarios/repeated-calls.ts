@@ -8,48 +8,62 @@ import { type Judging, observeAll } from '../core/judging.js';
 import { messagesOf } from '../probes/chat.js';
 import { mayRepeat } from './repeated-reads.js';
 
-/**
- * A node gets no more calls to a provider after one failure, so that failure fits the provider as well as this node's link to it. Further calls through the
- * other nodes are the control.
- */
+// After one failed call to a provider, a node gets no more calls to it. That single failure may be caused by the provider or by this node's
+// link to it. Further calls through the other nodes show which of the two it is.
 
-/** A provider that fails one call in five passes so many in 3 % of runs. */
+/** A provider that fails 1 call in 5 passes 16 calls in only 3% of runs. */
 const MAX_CALLS = 16;
-const EVERY_MS = 200;
+const CALL_INTERVAL_MS = 200;
 
-/** The most completions that it takes. */
+/** Returns the maximum number of completions that {@link repeatCalls} spends. */
 export const mostCalls = (ctx: CheckContext): number => (mayRepeat(ctx) ? MAX_CALLS : 0);
 
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
 
-/** The same call with a prompt of its own: no cache may respond in place of the provider. */
-function again({ seed }: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
+/** Copies a chat with a new prompt, so that no cache responds in place of the provider. */
+function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
   const messages = messagesOf(`aisbf-check ${seed} control ${nth}: please answer with the one word ok.`);
   const parts = { to, bearer, method, path, body: { ...(isPlainObject(body) ? body : {}), messages } };
   const harm = { kind: 'direct', providers: chat?.providers, variant: `control ${nth}` } as const;
-  return { kind: 'http', key: requestKey(parts), effect: 'spends', isOptional: true, factors, ...parts, chat: harm, pauseMs: EVERY_MS };
+  return {
+    kind: 'http',
+    key: requestKey(parts),
+    effect: 'spends',
+    isOptional: true,
+    factors,
+    ...parts,
+    chat: harm,
+    pauseMs: CALL_INTERVAL_MS,
+  };
 }
 
-/** Calls a provider again that failed through one node and completed through others, until it fails through another and completes after that. */
+/**
+ * Repeats calls to a provider that failed through exactly one node, using the other nodes. It stops once a call has failed through another
+ * node and a later call has completed. The diagnosis reads the responses from the run record.
+ */
 export function* repeatCalls(ctx: CheckContext, observations: readonly Observation[]): Judging<void> {
   if (!mayRepeat(ctx)) return;
   const direct = httpExchanges(observations).filter(
     ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
   );
-  const failingIn = (calls: readonly Exchange[]) => uniq(calls.filter(isProvidersFailure).map(nodeOf));
-  const calls = Object.values(groupBy(direct, ({ request }) => String(request.chat?.providers))).find((own) => failingIn(own).length === 1);
-  const [failing] = failingIn(calls ?? []);
-  const plain = (calls ?? []).filter((one) => isCompleted(one) && one.request.to.kind === 'node' && one.request.chat?.stream === undefined);
-  let left = Object.values(groupBy(plain, (one) => nodeOf(one) ?? '')).flatMap(([one]) => (one && nodeOf(one) !== failing ? one : []));
+  const failingNodesIn = (calls: readonly Exchange[]) => uniq(calls.filter(isProvidersFailure).map(nodeOf));
+  const callsByProvider = Object.values(groupBy(direct, ({ request }) => String(request.chat?.providers)));
+  const suspectCalls = callsByProvider.find((calls) => failingNodesIn(calls).length === 1) ?? [];
+  const [failingNode] = failingNodesIn(suspectCalls);
+  const completed = suspectCalls.filter(
+    (call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined,
+  );
+  const completedByNode = Object.values(groupBy(completed, (call) => nodeOf(call) ?? ''));
+  let templates = completedByNode.flatMap(([call]) => (call && nodeOf(call) !== failingNode ? call : []));
   let hasFailed = false;
   for (let nth = 0; nth < MAX_CALLS; nth += 1) {
-    const like = left[nth % left.length];
-    const [sent] = like === undefined ? [] : httpExchanges(yield* observeAll([again(ctx, like.request, nth)]));
+    const template = templates[nth % templates.length];
+    const [sent] = template === undefined ? [] : httpExchanges(yield* observeAll([repeatedChat(ctx, template.request, nth)]));
     if (sent?.http === undefined || (isCompleted(sent) ? hasFailed : !isProvidersFailure(sent))) return;
     if (isCompleted(sent)) continue;
     hasFailed = true;
-    left = left.filter((one) => one !== like);
+    templates = templates.filter((call) => call !== template);
   }
 }

@@ -15,22 +15,23 @@ import { type Judging, observeAll } from '../core/judging.js';
 import { allowed } from '../core/nodes.js';
 import { factorsOf } from '../probes/http.js';
 
-/** A run sends its requests in bursts, where time, load and kind coincide. One read, repeated at a steady pace, separates them. */
+// A run sends its requests in bursts, so a failure or delay may depend on the time, the load or the kind of request. Repeating one read at
+// a steady pace separates these causes.
 
-const EVERY_MS = 200;
+const READ_INTERVAL_MS = 200;
 const FAILURE_ROUNDS = 30;
 const DELAY_ROUNDS = 60;
-/** So many rounds in time end it: about four seconds. */
-const TIMEOUT = 18;
-/** Longer responses are a load, and so are failures that take longer. */
+/** Repeating stops after this many rounds (about 4 s) without a slow response. */
+const MAX_QUIET_ROUNDS = 18;
+/** Reads with longer responses or slower failures are not repeated, because that would load the cluster. */
 const MAX_BYTES = 64_000;
 const QUICK_FAILURE_MS = 2000;
 const [MIN_IDLE_MS, MAX_IDLE_MS] = [500, 10_000];
 
-/** A run that may only read is a quick look. */
+/** Whether reads may be repeated. A read-only run is meant to be quick, so it repeats nothing. */
 export const mayRepeat = (ctx: CheckContext): boolean => allowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
 
-/** The most reads that are repeated for one component beside so many others. */
+/** Returns the maximum number of repeated reads for one component that is compared with `others` other components. */
 export const mostRepeats = (ctx: CheckContext, others: number): number => (mayRepeat(ctx) ? DELAY_ROUNDS * (1 + others) : 0);
 
 const isRepeatable = ({ request: { effect, bearer, jar, health, bodyBytes: padded }, http }: Exchange): boolean =>
@@ -39,104 +40,105 @@ const isRepeatable = ({ request: { effect, bearer, jar, health, bodyBytes: padde
   (jar ?? health ?? padded) === undefined &&
   (http === undefined || bodyBytes(http) <= MAX_BYTES);
 
-const nameOf = ({ request: { method, path, factors } }: Exchange): string => `${method} ${path.split('?')[0]} ${factors.identity}`;
+const requestKindOf = ({ request: { method, path, factors } }: Exchange): string => `${method} ${path.split('?')[0]} ${factors.identity}`;
 
-function again(request: HttpRequest, to: Destination, nth: string, pauseMs = EVERY_MS): HttpRequest {
+function repeatedRead(request: HttpRequest, to: Destination, nth: string, pauseMs = READ_INTERVAL_MS): HttpRequest {
   const parts = { ...pick(request, ['bearer', 'method', 'path', 'body', 'fresh']), to };
   const marks = { ...pick(request, ['needsCache']), factors: factorsOf(to, request.bearer), pauseMs };
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', isOptional: true, ...parts, ...marks };
 }
 
-/** The pause before each repetition. Where the few failures all came after idling, that is what is repeated. */
-function pausesFor(own: readonly Sample[]): readonly number[] {
-  const idle = idleTimes(own).filter((_, at) => own[at]?.failed);
+/** Returns the pause before each repetition. If the few failures all followed an idle period, the pauses reproduce that period. */
+function pausesFor(samples: readonly Sample[]): readonly number[] {
+  const idle = idleTimes(samples).filter((_, index) => samples[index]?.failed);
   const isIdling = idle.length < MIN_AFTER_IDLING && Math.min(...idle) >= MIN_IDLE_MS;
   return Array.from({ length: isIdling ? MIN_AFTER_IDLING - idle.length : FAILURE_ROUNDS }, () =>
-    isIdling ? Math.min(MAX_IDLE_MS, ...idle) : EVERY_MS,
+    isIdling ? Math.min(MAX_IDLE_MS, ...idle) : READ_INTERVAL_MS,
   );
 }
 
 /**
- * Repeats a read where a part of the requests failed, so that the record shows their pattern. Only one that got 200: guards count rejections.
- * @param all exchanges of the whole run
+ * Repeats a read to a component that failed intermittently, so that the run record shows the pattern of the failures. It repeats only a read
+ * that has returned 200, because brute-force protection counts rejections.
+ * @param samples the requests to this component
+ * @param all all exchanges of the run
  */
-export function* repeatFailed(ctx: CheckContext, to: Destination, own: readonly Sample[], all: readonly Exchange[]): Judging<void> {
-  const failures = failuresIn(own).flatMap(({ exchange }) => exchange ?? []);
+export function* repeatFailed(ctx: CheckContext, to: Destination, samples: readonly Sample[], all: readonly Exchange[]): Judging<void> {
+  const failures = failuresIn(samples).flatMap(({ exchange }) => exchange ?? []);
   if (!mayRepeat(ctx) || failures.length === 0) return;
   const isHarmless = failures.every(({ http, tookMs }) => http?.status !== 429 && (http !== undefined || tookMs < QUICK_FAILURE_MS));
-  if (!isHarmless || ['always', 'by-size', 'after-idling'].includes(failurePatternOf(own)?.pattern ?? '')) return;
-  const served = new Set(all.filter(({ http }) => http?.status === 200).map(nameOf));
-  const reads = own.flatMap(({ exchange }) => (exchange && isRepeatable(exchange) && served.has(nameOf(exchange)) ? exchange : []));
+  if (!isHarmless || ['always', 'by-size', 'after-idling'].includes(failurePatternOf(samples)?.pattern ?? '')) return;
+  const served = new Set(all.filter(({ http }) => http?.status === 200).map(requestKindOf));
+  const reads = samples.flatMap(({ exchange }) =>
+    exchange && isRepeatable(exchange) && served.has(requestKindOf(exchange)) ? exchange : [],
+  );
   const failedReads = reads.filter((one) => failures.includes(one));
   const read = minBy(failedReads.length > 0 ? failedReads : reads, ({ request }) => request.path.length);
   if (read === undefined) return;
-  for (const [round, pauseMs] of pausesFor(own).entries()) {
-    const [sent] = httpExchanges(yield* observeAll([again({ ...read.request, fresh: true }, to, `failed-${round}`, pauseMs)]));
+  for (const [round, pauseMs] of pausesFor(samples).entries()) {
+    const [sent] = httpExchanges(yield* observeAll([repeatedRead({ ...read.request, fresh: true }, to, `failed-${round}`, pauseMs)]));
     if (sent === undefined || sent.tookMs >= QUICK_FAILURE_MS) return;
   }
 }
 
-/** Statuses that a healthy node gives to a caller that it accepts. */
+/** Whether the status is one that a healthy node returns to an authorized caller. */
 const isAccepted = ({ http }: Exchange): boolean => [200, 400, 422].includes(http?.status ?? 0);
 
-/** Without those that may have waited behind a long response of this run. */
-export function undisturbed(own: readonly Exchange[], others: readonly Exchange[]): readonly Exchange[] {
-  const long = [...own, ...others].filter(({ http }) => http !== undefined && bodyBytes(http) > 4 * MAX_BYTES);
-  return own.filter((one) => !long.some((other) => isMeanwhile(one, other)));
+/** Removes the exchanges that may have been queued behind a long response of this run. */
+export function undisturbed(exchanges: readonly Exchange[], others: readonly Exchange[]): readonly Exchange[] {
+  const long = [...exchanges, ...others].filter(({ http }) => http !== undefined && bodyBytes(http) > 4 * MAX_BYTES);
+  return exchanges.filter((one) => !long.some((other) => isMeanwhile(one, other)));
 }
 
-/** A read that needs Redis as a chat does, and costs no completion. */
-export const cacheReadIn = (own: readonly Exchange[]): Exchange | undefined =>
-  own.find((one) => one.request.needsCache === true && one.http?.status === 200 && isRepeatable(one));
+/** Finds a read that uses Redis as a chat does, but costs no completion. */
+export const cacheReadIn = (exchanges: readonly Exchange[]): Exchange | undefined =>
+  exchanges.find((one) => one.request.needsCache === true && one.http?.status === 200 && isRepeatable(one));
 
-/** The read that is most worth repeating: it was slow most times, or once by far, against the same read elsewhere. */
-export function lateReadIn(own: readonly Exchange[], others: readonly Exchange[]): Exchange | undefined {
-  const reads = undisturbed(own, others).filter((one) => isAccepted(one) && isRepeatable(one));
+/** Finds the read that is most worth repeating: compared with the same read on other components, it was usually slow, or once very slow. */
+export function lateReadIn(exchanges: readonly Exchange[], others: readonly Exchange[]): Exchange | undefined {
+  const reads = undisturbed(exchanges, others).filter((one) => isAccepted(one) && isRepeatable(one));
   if (reads.every(({ tookMs }) => tookMs < SLOW_MS)) return undefined;
-  const elsewhere = groupBy(others, nameOf);
-  const excessMs = (one: Exchange): number => {
-    const same = elsewhere[nameOf(one)] ?? [];
-    const meanwhile = same.filter((other) => isMeanwhile(one, other));
-    const usualMs = medianBy(meanwhile.length > 0 ? meanwhile : same, ({ tookMs }) => tookMs);
-    return isMuchLater(one.tookMs, usualMs, { timesOthers: 2 }) ? one.tookMs - usualMs : 0;
+  const elsewhere = groupBy(others, requestKindOf);
+  const excessMs = (exchange: Exchange): number => {
+    const same = elsewhere[requestKindOf(exchange)] ?? [];
+    const concurrent = same.filter((other) => isMeanwhile(exchange, other));
+    const usualMs = medianBy(concurrent.length > 0 ? concurrent : same, ({ tookMs }) => tookMs);
+    return isMuchLater(exchange.tookMs, usualMs, { timesOthers: 2 }) ? exchange.tookMs - usualMs : 0;
   };
-  const alike = Object.values(groupBy(reads, (one) => `${nameOf(one)} ${one.http?.servedBy?.raw}`));
-  const slow = alike.filter((group) => medianBy(group, excessMs) >= SLOW_MS).flat();
-  // One read alone may be slow by chance.
-  const all = [...(slow.length > 1 ? slow : []), ...reads.filter((one) => excessMs(one) >= PAUSE_MS)];
-  const late = maxBy(Object.values(groupBy(all, ({ request }) => request.method)), ({ length }) => length) ?? [];
-  return (
-    maxBy(
-      late.filter(({ http }) => http?.status === 200),
-      excessMs,
-    ) ?? maxBy(late, excessMs)
-  );
+  const groups = Object.values(groupBy(reads, (one) => `${requestKindOf(one)} ${one.http?.servedBy?.raw}`));
+  const slow = groups.filter((group) => medianBy(group, excessMs) >= SLOW_MS).flat();
+  // A single slow read may be chance.
+  const candidates = [...(slow.length > 1 ? slow : []), ...reads.filter((read) => excessMs(read) >= PAUSE_MS)];
+  const byMethod = Object.values(groupBy(candidates, ({ request }) => request.method));
+  const largestGroup = maxBy(byMethod, ({ length }) => length) ?? [];
+  const successful = largestGroup.filter(({ http }) => http?.status === 200);
+  return maxBy(successful, excessMs) ?? maxBy(largestGroup, excessMs);
 }
 
 /**
- * Sends a read again and again, each time to other components as well, until a delay is proven or it was in time for a while.
- * @param delayIn gets the component's responses, and of each round the slowest of the others
+ * Repeats a read, each time to the other components as well, until a delay is proven or the read has been fast for a while.
+ * @param detectDelay receives the component's responses and, for each round, the slowest response of the others
  */
 export function* repeatLate<T extends Delay>(
   ctx: CheckContext,
   { request }: Exchange,
   others: readonly Destination[],
-  delayIn: (own: readonly Sample[], controls: readonly Exchange[]) => T | undefined,
+  detectDelay: (own: readonly Sample[], controls: readonly Exchange[]) => T | undefined,
 ): Judging<T | undefined> {
-  const own: Sample[] = [];
+  const samples: Sample[] = [];
   const controls: Exchange[] = [];
-  for (let [round, lastLate] = [0, 0]; mayRepeat(ctx) && round < DELAY_ROUNDS && round - lastLate < TIMEOUT; round += 1) {
+  for (let [round, lastLate] = [0, 0]; mayRepeat(ctx) && round < DELAY_ROUNDS && round - lastLate < MAX_QUIET_ROUNDS; round += 1) {
     const nth = `late-${request.factors.node ?? request.to.kind}-${round}`;
-    const sent = httpExchanges(yield* observeAll([request.to, ...others].map((to) => again(request, to, nth))));
-    const [here, slowest] = [sent[0], maxBy(sent.slice(1), ({ tookMs }) => tookMs)];
-    if (here === undefined || slowest === undefined || sent.length <= others.length || !sent.every(isAccepted)) break;
-    own.push(sampleOf(here, false));
+    const sent = httpExchanges(yield* observeAll([request.to, ...others].map((to) => repeatedRead(request, to, nth))));
+    const [suspect, slowest] = [sent[0], maxBy(sent.slice(1), ({ tookMs }) => tookMs)];
+    if (suspect === undefined || slowest === undefined || sent.length <= others.length || !sent.every(isAccepted)) break;
+    samples.push(sampleOf(suspect, false));
     controls.push(slowest);
-    const delay = delayIn(own, controls);
+    const delay = detectDelay(samples, controls);
     if (delay !== undefined) return delay;
-    if (lateAlone([here], [slowest], SLOW_MS).length > 0) lastLate = round;
-    // Guards count rejections, and what is late everywhere is somebody else's delay.
-    else if (here.http?.status !== 200 || Math.min(here.tookMs, slowest.tookMs) >= 2 * PAUSE_MS) break;
+    if (lateAlone([suspect], [slowest], SLOW_MS).length > 0) lastLate = round;
+    // Brute-force protection counts rejections, and a delay on all components has another cause.
+    else if (suspect.http?.status !== 200 || Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS) break;
   }
   return undefined;
 }

@@ -19,7 +19,7 @@ export interface RootListing {
   has(model: ModelRef): boolean;
 }
 
-/** Reads the public page `GET /`: ids of providers, rotations and autoselects. Anything else lists nothing. */
+/** Parses the public page `GET /`, which lists the ids of providers, rotations and autoselects. An invalid page lists nothing. */
 function rootListing(json: unknown): RootListing {
   const root = rootSchema.safeParse(json);
   if (!root.success) return { has: () => false };
@@ -30,15 +30,15 @@ function rootListing(json: unknown): RootListing {
 
 const UNKNOWN_ROUTE: readonly string[] = ['route-unknown', 'provider-unknown'];
 
-/** A user who is not declared an administrator is told of every global route that there is none. */
+/** Whether the role may explain a failure: AISBF responds "unknown route" when a user who is no administrator calls a global route. */
 const mayLackRole = ({ identity, model }: Chat, result: TestResult): boolean =>
   identity.kind === 'user' && identity.role !== 'admin' && !model.kind.startsWith('user-') && UNKNOWN_ROUTE.includes(result.code);
 
-/** The first of these nodes whose public list has the route. */
+/** Returns the first of these nodes whose root page lists the route. */
 function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: Chat): Judging<string | undefined> {
   const roots = yield* together(nodes.map((node) => attempt(nodeEndpoint(ctx, node, 'root'))));
-  return nodes.find((_, at) => {
-    const root = roots[at];
+  return nodes.find((_, index) => {
+    const root = roots[index];
     return root?.kind === 'value' && rootListing(root.value.value).has(model);
   });
 }
@@ -54,7 +54,7 @@ function* completesAnywhere(ctx: CheckContext, chat: Chat): Judging<boolean> {
   return (yield* together(probedNodes(ctx.cluster).map(({ id }) => completesOn(ctx, id, chat)))).includes(true);
 }
 
-/** A user without a declared role may be an administrator, which only a chat shows. */
+/** Whether another identity of the route can call it. A user without a declared role may be an administrator, which only a chat shows. */
 function* hasOtherCaller(ctx: CheckContext, route: Route, chat: Chat): Judging<boolean> {
   const others = route.identities.flatMap((id) => (id === chat.identity.id ? [] : (identityOf(ctx.cluster, id) ?? [])));
   if (others.some(mayUseGlobalRoutes)) return true;

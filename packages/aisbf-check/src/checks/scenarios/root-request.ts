@@ -9,14 +9,14 @@ import { type Answered, answered } from '../core/responses.js';
 import { fail } from '../core/results.js';
 import { turnedAway } from '../core/without-response.js';
 
-/** A request whose response is known beforehand, and what came of it: for the public root, or a chat with nothing in it. */
+/** A request with a predictable response (`GET /` or an empty chat), together with its outcome. */
 export interface RootRequest extends Exchange {
-  /** What is wrong with the response, or why there is none; undefined: it is as it should be. */
+  /** What is wrong with the response, or why there is none. Undefined if the response is correct. */
   readonly verdict?: ProbeResult;
 }
 
-/** A chat with nothing in it is rejected by the node, in its own words, and what it says is the same every time. */
-function rejectedChat(request: HttpRequest, { http, view, reading }: Answered): ProbeResult | undefined {
+/** Judges the response to an empty chat. The node itself must reject it, which it always does with the same message. */
+function judgeEmptyChat(request: HttpRequest, { http, view, reading }: Answered): ProbeResult | undefined {
   const limited = turnedAway(request, view);
   if (limited !== undefined) return limited;
   if (http.status < 500 && http.incomplete !== true && !reading.isFromGateway) return undefined;
@@ -24,8 +24,8 @@ function rejectedChat(request: HttpRequest, { http, view, reading }: Answered): 
   return fail('unexpected-status', reason, [request.key], { status: http.status, expected: 422 });
 }
 
-function resultOf(ctx: CheckContext, request: HttpRequest, response: Answered): ProbeResult | undefined {
-  if (request.method === 'POST') return rejectedChat(request, response);
+function judgeResponse(ctx: CheckContext, request: HttpRequest, response: Answered): ProbeResult | undefined {
+  if (request.method === 'POST') return judgeEmptyChat(request, response);
   const read = judgeJson(request, response, ctx.contract.endpoints.root.schema);
   return read.kind === 'verdict' ? read.verdict : undefined;
 }
@@ -34,12 +34,13 @@ function* send(ctx: CheckContext, request: HttpRequest): Judging<RootRequest> {
   const exchange = exchangeOf(request, yield* observe(request));
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return { ...exchange, verdict: response.verdict };
-  const verdict = resultOf(ctx, request, response.value);
+  const verdict = judgeResponse(ctx, request, response.value);
   return { ...exchange, ...omitUndefined({ verdict }) };
 }
 
+/** Sends the requests concurrently and judges each response. */
 export const sendRoots = (ctx: CheckContext, requests: readonly HttpRequest[]): Judging<readonly RootRequest[]> =>
   together(requests.map((request) => send(ctx, request)));
 
-/** Whether it says something of whom it was sent to: one that was left out, or failed on this machine, does not. */
+/** Whether the outcome is evidence about the target. A request that was skipped, or that failed on this machine, is not. */
 export const cameToSomething = ({ http, verdict }: RootRequest): boolean => http !== undefined || verdict?.status === 'fail';

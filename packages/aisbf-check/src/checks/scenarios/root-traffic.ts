@@ -8,91 +8,92 @@ import { balancerRoots, directRoots } from './balancer-roots.js';
 import { cameToSomething, type RootRequest, sendRoots } from './root-request.js';
 import { type Origin, originOf, type Prints, printsOf, uniqueNodes } from './who-responded.js';
 
-/** A request through the balancer that came to something, and what tells where it went. */
+/** A request through the balancer, with the evidence of which node served it. */
 export type BalancedRequest = RootRequest & Origin;
 
-/** The same request, through the balancer and to each node directly. */
+/** The responses to the same request (`GET /`) through the balancer and from each node directly. */
 export interface RootTraffic {
-  /** Every one through the balancer. */
+  /** All requests through the balancer. */
   readonly sent: readonly RootRequest[];
+  /** The same without the requests that were skipped or failed on this machine. */
   readonly balanced: readonly BalancedRequest[];
-  /** By node: the public root as everybody asks for it first, then as it goes through the balancer. */
+  /** The direct requests by node: first the one that all checks share, then those on new connections. */
   readonly direct: ReadonlyMap<string, readonly RootRequest[]>;
-  /** Nodes that respond as no other does. */
+  /** The nodes whose response differs from that of every other node. */
   readonly unique: ReadonlySet<string>;
   /**
-   * Names of upstreams that the cluster file does not know, and that may be its own nodes under other names. They accuse nobody: what they tell
-   * is that `upstream` of a node is missing in the file.
+   * Upstream names that are not in the cluster file but may be aliases of its nodes. They are no fault: they only show that a node's
+   * `upstream` key is missing from the file.
    */
   readonly maybeNodes: ReadonlySet<string>;
-  /** What nodes say to it. */
+  /** The fingerprints of the nodes' responses. */
   readonly prints: Prints;
-  /** The root is not for applications there, and this says how it responds. What is above is about chats without content, or nothing if nobody may chat. */
+  /** The balancer's response if it does not expose the root. The other fields then describe empty chats, or are empty if no identity may chat. */
   readonly closedRoot?: RootRequest;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * All unknown names, where no node has a known one; else those whose responses are as good as the nodes', while at least as many nodes were not met
- * by name.
+ * Returns the unknown upstream names that may be aliases of nodes. If no name is known, that is all of them. Otherwise it is those that
+ * responded like a node, provided that enough nodes were not seen by name to account for them.
  */
 function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedRequest[]): ReadonlySet<string> {
-  const strange = balanced.flatMap(({ http, verdict, isForeign }) =>
+  const unknownUpstreams = balanced.flatMap(({ http, verdict, isForeign }) =>
     http?.servedBy === undefined || http.servedBy.node !== undefined
       ? []
       : [{ name: http.servedBy.raw, isBad: verdict !== undefined || isForeign }],
   );
-  const names = new Set(strange.map(({ name }) => name));
-  const met = new Set(balanced.flatMap(({ http }) => http?.servedBy?.node ?? []));
-  // Names of which none is a node's are the balancer's own names for its nodes: containers, pods, hashes.
-  if (met.size === 0) return names;
-  if (names.size > probedNodes(ctx.cluster).filter(({ id }) => !met.has(id)).length) return NONE;
-  for (const { name, isBad } of strange) if (isBad) names.delete(name);
+  const names = new Set(unknownUpstreams.map(({ name }) => name));
+  const seenNodes = new Set(balanced.flatMap(({ http }) => http?.servedBy?.node ?? []));
+  // If no name belongs to a node, the balancer has its own names for them: containers, pods or hashes.
+  if (seenNodes.size === 0) return names;
+  if (names.size > probedNodes(ctx.cluster).filter(({ id }) => !seenNodes.has(id)).length) return NONE;
+  for (const { name, isBad } of unknownUpstreams) if (isBad) names.delete(name);
   return names;
 }
 
-/** Those that came to something, with where they went. */
+/** Adds to each request which node served it, and drops the requests that are no evidence about the balancer. */
 export const originsOf = (prints: Prints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
   sent.filter(cameToSomething).map((one) => ({ ...one, ...(one.http === undefined ? { isForeign: false } : originOf(prints, one.http)) }));
 
-const printsFrom = (direct: RootTraffic['direct']): Prints =>
-  printsOf(new Map([...direct].map(([node, own]) => [node, own.flatMap(({ http }) => http ?? [])])));
+const fingerprintsFrom = (direct: RootTraffic['direct']): Prints =>
+  printsOf(new Map([...direct].map(([node, requests]) => [node, requests.flatMap(({ http }) => http ?? [])])));
 
-/** The same with chats that have nothing in them. How often nodes fail directly is known from their roots. */
+/** Collects the traffic with empty chats instead of `GET /`. The direct failure rate of the nodes still comes from their root requests. */
 function* chatTraffic(ctx: CheckContext, nodes: readonly string[], roots: RootTraffic['direct']): Judging<RootTraffic> {
   const sent = yield* sendRoots(ctx, balancerChats(ctx));
   const chats = yield* together(nodes.map((node) => sendRoots(ctx, directChat(ctx, node))));
-  const prints = printsFrom(new Map(nodes.map((node, at) => [node, chats[at] ?? []])));
+  const prints = fingerprintsFrom(new Map(nodes.map((node, index) => [node, chats[index] ?? []])));
   const balanced = originsOf(prints, sent);
   return { sent, balanced, direct: roots, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
 }
 
-/** Asks for the public root through the balancer as often as meets every node, and each node for the same. */
+/** Sends `GET /` through the balancer often enough to reach every node, and also to each node directly. All checks share the result. */
 export const rootTraffic = shared(
   () => '',
   function* (ctx, _: undefined): Judging<RootTraffic> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const roots = balancerRoots(ctx);
-    // Nothing else of ours comes between the requests through the balancer whose order counts.
+    // The sequential requests go first, so that no other request of this run comes between them at the balancer.
     yield* observeAll([...nodes.flatMap((node) => directRoots(ctx, node)), ...roots.filter(({ inTurn }) => inTurn === true)]);
     const sent = yield* sendRoots(ctx, roots);
     const requests = yield* together(nodes.map((node) => sendRoots(ctx, directRoots(ctx, node))));
-    const direct = new Map(nodes.map((node, at) => [node, requests[at] ?? []]));
-    const prints = printsFrom(direct);
+    const direct = new Map(nodes.map((node, index) => [node, requests[index] ?? []]));
+    const prints = fingerprintsFrom(direct);
     const balanced = originsOf(prints, sent);
     const [closedRoot] = (yield* isRootClosed(ctx, balanced, [...direct.values()].flat())) ? balanced : [];
     if (closedRoot !== undefined) {
       const chats = yield* chatTraffic(ctx, nodes, direct);
-      // Where chats could not be sent, the root is all there is. Earlier versions sent none.
+      // Fall back to the root requests if the chats could not be sent. Records of earlier versions have no such chats.
       if (chats.sent.length === 0 || chats.sent.some(cameToSomething)) return { ...chats, closedRoot };
     }
     return { sent, balanced, direct, unique: uniqueNodes(prints), prints, maybeNodes: namesThatMayBeNodes(ctx, balanced) };
   },
 );
 
-/** {@link RootTraffic.maybeNodes}, as far as others look at the balancer's upstreams. */
+/** Returns {@link RootTraffic.maybeNodes} from the requests that other checks have sent. It sends nothing itself. */
 export const knownMaybeNodes = (ctx: CheckContext): Judging<ReadonlySet<string>> =>
-  withoutSending(ctx, function* (look) {
-    return (yield* rootTraffic(look, undefined)).maybeNodes;
+  withoutSending(ctx, function* (readOnlyCtx) {
+    return (yield* rootTraffic(readOnlyCtx, undefined)).maybeNodes;
   });

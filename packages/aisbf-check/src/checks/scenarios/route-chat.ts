@@ -22,7 +22,7 @@ import { lacksRole } from './role.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
-/** A route as one identity calls it. */
+/** A route, and the chat with which one identity calls it. */
 export interface Subject {
   readonly route: Route;
   readonly chat: Chat;
@@ -30,7 +30,7 @@ export interface Subject {
 
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
-/** The route and chat that a test case stands for; undefined where its model is none that the contract knows. */
+/** Returns the route and chat of a test case, or undefined if its route, identity or model is unknown. */
 export function subjectOf(ctx: CheckContext, testCase: TestCase): Subject | undefined {
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
@@ -56,7 +56,7 @@ function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judgi
   return { responders: uniq(members.flatMap(({ responders = [] }) => responders)).toSorted() };
 }
 
-/** Provider or candidates of a test case, as far as they are known. */
+/** Returns the provider or the candidate providers of a test case, as far as they are known. */
 export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Subject): Judging<Factors> {
   const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
@@ -73,19 +73,19 @@ function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }:
   return yield* chatWithinTimeout(ctx, route, chat, first);
 }
 
-/** Where the same chat lacks a declaration on every node, it lacks it through the balancer, whatever held that one back. */
+/** If the chat was skipped on every node for a missing key in the cluster file, returns that result for the balancer's test case too. */
 function* undeclaredOnNodes(ctx: CheckContext, testCase: TestCase, result: TestResult): Judging<TestResult<ChatKind> | undefined> {
   if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
   const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => routeChat(ctx, { ...testCase, node: id, entry: 'direct' })));
-  return direct.every(({ verdict: own }) => isUndeclared(own)) ? direct[0]?.verdict : undefined;
+  return direct.every(({ verdict }) => isUndeclared(verdict)) ? direct[0]?.verdict : undefined;
 }
 
-const DEFAULT: Expectation = { status: 200 };
+const DEFAULT_EXPECTATION: Expectation = { status: 200 };
 
-/** A route's chat, judged: by its own check, and by those that hold its response against limits. */
+/** The judged chat of a route. The checks `route-matrix`, `latency` and `cost` all use it. */
 export interface RouteChat {
   readonly verdict: TestResult<ChatKind>;
-  /** What the result is about; undefined where nothing was sent. */
+  /** The request and its outcome. Undefined if nothing was sent. */
   readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
 }
 
@@ -105,23 +105,23 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
   if (chosen.kind === 'ended') return { verdict: { ...withData<ChatKind>(chosen.verdict, data), factors } };
   const request = chosen.value;
   const sent = { question: request, observation: yield* observe(request) };
-  const where = destinationOf(testCase);
+  const destination = destinationOf(testCase);
   const isStream = request.chat?.stream === true;
-  const result = yield* chatResult(ctx, request, data, { ...DEFAULT, ...route.expect, streaming: isStream });
-  // For the diagnosis, which says who disabled the provider and until when.
+  const result = yield* chatResult(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
+  // The diagnosis needs these reads to report who disabled the provider and until when.
   if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
   // The diagnosis needs the types of the providers to recognise a defect of the release.
   const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
-  if (mayBeDefect && where.kind === 'node') yield* attempt(nodeEndpoint(ctx, where.id, 'providers'));
-  const lacking = yield* lacksRole(ctx, where, route, isStream ? chat : omit(chat, ['stream']), result);
-  if (lacking !== undefined) return { verdict: { ...withData<ChatKind>(lacking, data), factors }, sent };
+  if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
+  const roleResult = yield* lacksRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
+  if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
   const undeclared = yield* undeclaredOnNodes(ctx, testCase, result);
   if (undeclared !== undefined) return { verdict: { ...undeclared, factors }, sent };
-  const reason = `${route.id} as ${chat.identity.id} through ${where.kind === 'node' ? where.id : 'the balancer'}: ${result.reason}`;
+  const reason = `${route.id} as ${chat.identity.id} through ${destination.kind === 'node' ? destination.id : 'the balancer'}: ${result.reason}`;
   return { verdict: { ...result, reason, factors }, sent };
 }
 
 const nameOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
 
-/** One route, called by one identity, through one node or the balancer. All checks share its probe. */
+/** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
 export const routeChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = shared(nameOf, judgeChat);

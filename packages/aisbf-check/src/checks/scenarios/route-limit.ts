@@ -15,40 +15,40 @@ import { chatCases, chatCost, withSharedReads } from './chat-cells.js';
 import type { ChatKind } from './chat-result.js';
 import { type RouteChat, routeChat } from './route-chat.js';
 
-/** What a check of a limit says: of the limit, and of the chat. */
+/** The result codes and data of the checks `latency` and `cost`. */
 export interface LimitKind {
   readonly code: 'too-slow' | 'too-expensive' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     readonly max: number;
-    /** How long the response took, and the same chat's when it was sent once more. */
+    /** The response time of the chat, and of its repetition. */
     readonly ms: number;
     readonly againMs: number;
     readonly tokens: number;
-    /** What the chat came to, where it did not come out as expected. */
+    /** The result code of the chat, if it did not pass. */
     readonly chat: string;
   };
 }
 
-/** A limit that routes may declare of their responses. */
+/** A limit that a route can declare for its responses, such as the maximum latency. */
 export interface RouteLimit {
   readonly id: string;
   readonly title: string;
   readonly layer: Layer;
-  /** Of the check: raised when the meaning of a result changes. */
+  /** The version of the check. Raise it when the meaning of a result changes. */
   readonly version: number;
-  /** What a route says to have such a limit. */
+  /** The key of the cluster file that declares the limit. */
   readonly declares: DeclarationName;
   limitOf(expect: Expectation): number | undefined;
-  /** Of a chat that came out as its route expects. */
+  /** Compares a chat that otherwise passed with the limit. */
   judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
-  /** Whether one response alone is too little to go by; left out: never. */
+  /** Whether the response must be confirmed by a second chat. By default it never is. */
   doubts?(observation: Observation, limit: number): boolean;
 }
 
 export interface LimitedResponse {
   readonly observation: Observation;
   readonly meaning: ChatMeaning;
-  /** The same sent once more, where that completed. */
+  /** The repetition of the chat, if it completed. */
   readonly again?: Observation;
 }
 
@@ -57,13 +57,13 @@ const meaningIn = (observation: Observation): ChatMeaning | undefined => {
   return http === undefined ? undefined : reading.meaning;
 };
 
-/** The chat sent once more, where its first response left a doubt and the second completed. */
-function* sentAgain(
+/** Repeats the chat if its response needs confirmation. Returns the repetition if it completed. */
+function* confirmResponse(
   { doubts }: RouteLimit,
   { question: request, observation }: NonNullable<RouteChat['sent']>,
-  most: number,
+  maximum: number,
 ): Judging<Observation | undefined> {
-  const next = doubts?.(observation, most) === true ? secondLook(request) : undefined;
+  const next = doubts?.(observation, maximum) === true ? secondLook(request) : undefined;
   if (next === undefined) return undefined;
   const second = yield* observe(next);
   return meaningIn(second)?.code === 'completed' ? second : undefined;
@@ -73,23 +73,23 @@ function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): 
   const { verdict: chat, sent } = yield* routeChat(ctx, testCase);
   if (chat.status === 'not-evaluated') return chat;
   const { factors = {} } = chat;
-  const most = limit.limitOf(ctx.cluster.routes.find(({ id }) => id === testCase.route)?.expect ?? { status: 200 });
+  const maximum = limit.limitOf(ctx.cluster.routes.find(({ id }) => id === testCase.route)?.expect ?? { status: 200 });
   const meaning = sent === undefined ? undefined : meaningIn(sent.observation);
-  if (chat.status !== 'pass' || sent === undefined || meaning === undefined || most === undefined)
+  if (chat.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
     return { ...needMissing('a chat that comes out as expected', chat.reason, chat.evidence, { ...chat.data, chat: chat.code }), factors };
   const { observation, question: request } = sent;
-  const again = yield* sentAgain(limit, sent, most);
-  const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, most);
+  const again = yield* confirmResponse(limit, sent, maximum);
+  const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, maximum);
   const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
   return { ...result, evidence, data: { ...chat.data, ...result.data }, factors };
 }
 
 /**
- * A check of one limit: the chats of the matrix, sent once for all, judged from another side. A chat that does not come out at all is
- * the matrix's to judge, so that one cause is red in one place.
+ * Builds a check that compares the chats of `route-matrix` with a limit. A chat that fails altogether is left to `route-matrix`, so that one
+ * cause fails only one check.
  */
 export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
-  const limited = (ctx: CheckContext) => ctx.cluster.routes.filter(({ expect }) => limit.limitOf(expect) !== undefined);
+  const routesWithLimit = (ctx: CheckContext) => ctx.cluster.routes.filter(({ expect }) => limit.limitOf(expect) !== undefined);
   return defineCheck({
     id: limit.id,
     title: limit.title,
@@ -98,10 +98,10 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
     version: limit.version,
     notApplicable(ctx) {
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-      return limited(ctx).length === 0 ? noneDeclared(limit.declares) : undefined;
+      return routesWithLimit(ctx).length === 0 ? noneDeclared(limit.declares) : undefined;
     },
     needs: () => [['spends']],
-    cells: (ctx) => chatCases(ctx, limit.id, limited(ctx)),
+    cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
     isChatOfEach: true,
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
     worstCaseParts: (testCase, ctx) => withSharedReads(chatCost(ctx, testCase), testCase, ctx),

@@ -14,7 +14,7 @@ const ROTATION = 'support-private-rotation';
 const GROUP = `rotation/${ROTATION}`;
 const NOT_FOUND = answered(400, { detail: `Rotation '${ROTATION}' not found. Available: []` });
 
-/** What the playbook declares, and a balancer: no global token, so nobody may read the members of a rotation. The user's role is not declared. */
+/** The playbook's cluster with a balancer. It has no global token to list a rotation's members, and the user's role is not declared. */
 function fourInputs(user: 'admin' | 'alice', change: Partial<Cluster> = {}): RunRecord {
   const record = healthy();
   const { mysql: _mysql, redis: _redis, identities, ...rest } = record.started.cluster;
@@ -30,21 +30,21 @@ const chatsOf = (sent: readonly ProbeRequest[]): readonly HttpRequest[] =>
 const placeOf = ({ to }: HttpRequest): string => (to.kind === 'node' ? to.id : to.kind);
 const modelOf = ({ body }: HttpRequest): string => JSON.parse(JSON.stringify(body)).model;
 
-describe('a rotation whose members nobody may read', () => {
-  it('is asked on one node, then on the others, through the balancer last, always as one group', () => {
+describe('a rotation whose members no identity can list', () => {
+  it('is called on one node, then on the others, and through the balancer last, all in one group', () => {
     const { sent, results } = rerun({ record: fourInputs('admin'), checks });
     expect(chatsOf(sent).map(placeOf)).toEqual(['aisbf-1', 'aisbf-2', 'aisbf-3', 'balancer']);
     expect(new Set(chatsOf(sent).map(({ chat }) => chat?.sentinel))).toEqual(new Set([GROUP]));
     expect(new Set([...results.values()].map(({ status }) => status))).toEqual(new Set(['pass']));
   });
 
-  it('is asked on the next node first where one is down, and names that node', () => {
+  it('is first called on the next node if one is down, and the failure names that node', () => {
     const { results } = rerun({ record: fourInputs('admin'), checks, edits: [instead(http({ node: 'aisbf-1' }), unanswered('refused'))] });
     expect(results.get('route-matrix/aisbf-1/admin/support/direct/-')).toMatchObject({ status: 'fail', code: 'no-answer' });
     expect(results.get('route-matrix/aisbf-2/admin/support/direct/-')).toMatchObject({ status: 'pass' });
   });
 
-  it('is not asked again after a new cooldown key, neither on a node nor through the balancer', () => {
+  it('is not called again after a new cooldown key appears, on a node or through the balancer', () => {
     const { redis } = healthy().started.cluster;
     let scans = 0;
     const newKey = instead(
@@ -57,7 +57,7 @@ describe('a rotation whose members nobody may read', () => {
       expect(results.get(`route-matrix/${testCase}`)).toMatchObject({ status: 'not-evaluated', data: { because: 'would-trip-cooldown' } });
   });
 
-  it('stays in its group through the balancer where one node refuses the user and so reaches nobody', () => {
+  it('stays in its group through the balancer if one node rejects the user', () => {
     const refusal = instead(http({ node: 'aisbf-1', identity: 'admin' }), answered(403, { error: 'Invalid authentication token' }));
     const { sent } = rerun({ record: fourInputs('admin'), edits: [refusal] });
     const [through] = chatsOf(sent).filter(({ to }) => to.kind === 'balancer');
@@ -67,7 +67,7 @@ describe('a rotation whose members nobody may read', () => {
 });
 
 describe('a user who is no administrator', () => {
-  /** Every node tells such a user that a global rotation is not there. These nodes do not list it either. */
+  /** Every node responds "unknown route" to such a user for a global rotation. The given nodes do not list it either. */
   const resultsWithout = (nodes: readonly string[]) => {
     const unlisted = nodes.map((node) =>
       patched(http({ node, path: '/' }), ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), rotations: [] }) })),
@@ -93,14 +93,14 @@ describe('a user who is no administrator', () => {
   });
 });
 
-describe('the ways of a user to a global route', () => {
+describe('the endpoints through which a user calls a global route', () => {
   const SECOND = `user-rotation/${ROTATION}`;
   const ways = [GROUP, SECOND].map((model) => ({ path: '/api/u/admin/chat/completions', model }));
   const withWays = oncePer((ctx: CheckContext): CheckContext => ({ ...ctx, contract: { ...ctx.contract, chatWays: () => ways } }));
-  /** The matrix under a contract that knows two ways. */
+  /** The route matrix with a contract that has 2 such endpoints. */
   const twoWays: Check = { ...routeMatrix, judge: (testCase, ctx) => routeMatrix.judge(testCase, withWays(ctx)) };
 
-  it('begin with the next one only where a node calls the first wrong, and keep to the one that completed', () => {
+  it('are tried in order until one is not rejected, and the one that completed is kept', () => {
     const completion = answered(200, {
       id: 'c-1',
       object: 'chat.completion',
@@ -122,14 +122,14 @@ describe('the ways of a user to a global route', () => {
     expect(new Set([...results.values()].map(({ status }) => status))).toEqual(new Set(['pass']));
   });
 
-  it('take no other node where one node is selected and its first way completes', () => {
+  it('need no other node if one node is selected and its first endpoint completes', () => {
     const selection = { node: ['aisbf-2'], identity: ['admin'], route: ['support-private'] };
     const { sent, results } = rerun({ checks: [twoWays], selection });
     expect([...results.values()]).toMatchObject([{ status: 'pass' }]);
     expect(new Set(chatsOf(sent).map(placeOf))).toEqual(new Set(['aisbf-2']));
   });
 
-  it('none for a global token to what belongs to a user, said with what to declare', () => {
+  it("do not exist for a global token and a user's route, and the reason says what to declare", () => {
     const routes = [{ id: 'mine', model: 'user-rotation:mine', identities: ['ops'], expect: { status: 200 } }];
     const result = rerun({ checks, cluster: { routes } }).results.get('route-matrix/aisbf-1/ops/mine/direct/-');
     expect(result).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });

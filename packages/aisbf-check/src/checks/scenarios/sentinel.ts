@@ -8,7 +8,7 @@ import { modelName } from '../probes/chat.js';
 import { globLiteral, redisRequest } from '../probes/redis.js';
 import type { Tried } from './ways.js';
 
-/** Routes begin at different nodes, so that what fails on the first node of each is not all on one node. */
+/** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   const names = ctx.cluster.routes.map((route) => {
@@ -19,14 +19,14 @@ function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   return [...nodes.slice(start), ...nodes.slice(0, start)];
 }
 
-/** Whether the first request is to be made on another node: this one failed by itself, or may have. */
-function* movesOn({ question: request, meaning }: Tried): Judging<boolean> {
+/** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
+function* needsNextSentinel({ question: request, meaning }: Tried): Judging<boolean> {
   if (meaning === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
   const { code, reachedProvider } = meaning;
   return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || code === 'garbage';
 }
 
-const disabledKeys = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
+const cooldownKeysRequest = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
   cluster.redis === undefined
     ? undefined
     : redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
@@ -40,39 +40,40 @@ function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] |
 /** A chat whose providers are unknown. */
 export interface Unknown {
   readonly model: ModelRef;
-  /** The name that chats have in common which reach the same providers. */
+  /** The name shared by all chats that reach the same providers. */
   readonly group: string;
-  /** Sends it to a node; undefined where there is no way to. */
+  /** Sends the chat to a node. Returns undefined if there is no endpoint for it. */
   send(node: string): Judging<Tried | undefined>;
 }
 
-/** Ends the test case where a provider went into cooldown since the first request: a failed member shows there although the response was 200. */
-function* demandNoCooldown(ctx: CheckContext, group: string): Judging<void> {
-  const before = yield* keysOf(disabledKeys(ctx, group, 'before'));
-  const look = disabledKeys(ctx, group, 'after');
-  const after = yield* keysOf(look);
+/** Ends the test case if a provider went into cooldown since the first request. That reveals a failed member even if the response was 200. */
+function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
+  const before = yield* keysOf(cooldownKeysRequest(ctx, group, 'before'));
+  const afterRequest = cooldownKeysRequest(ctx, group, 'after');
+  const after = yield* keysOf(afterRequest);
   const disabled = before === undefined ? undefined : after?.find((key) => !before.includes(key));
-  if (disabled === undefined || look === undefined) return;
+  if (disabled === undefined || afterRequest === undefined) return;
   const reason = `the first request put a provider into cooldown (${disabled}), so ${group} was called on no other node`;
-  end(notEvaluated('withheld', reason, [look.key], { because: 'would-trip-cooldown' }));
+  end(notEvaluated('withheld', reason, [afterRequest.key], { because: 'would-trip-cooldown' }));
 }
 
 /**
- * Waits until a chat whose providers are unknown may be sent to a node: one node goes first. A node's own failure moves that on to the next node.
- * Where Redis is declared, the cooldown keys are looked at before and after. That a provider's failure stops the others is the runner's to see to.
+ * Waits until a chat with unknown providers may be sent to a node. One node, the sentinel, gets the chat first, so that a failing provider is
+ * not called through every node. If the sentinel itself fails, the next node takes over. If Redis is declared, the cooldown keys are
+ * compared before and after. The runner stops the remaining chats if a provider fails.
  *
- * @param node undefined: after all nodes, for the balancer
- * @returns the last that was sent before, if any
+ * @param node undefined for the balancer, which comes after all nodes
+ * @returns the last chat that was sent to a sentinel, if any
  */
 export function* untilItsTurn(ctx: CheckContext, chat: Unknown, node?: string): Judging<Tried | undefined> {
-  yield* keysOf(disabledKeys(ctx, chat.group, 'before'));
+  yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
   let last: Tried | undefined;
-  for (const first of nodesInTurn(ctx, chat.model)) {
-    if (first === node) return last;
-    const sent = yield* chat.send(first);
+  for (const sentinel of nodesInTurn(ctx, chat.model)) {
+    if (sentinel === node) return last;
+    const sent = yield* chat.send(sentinel);
     last = sent ?? last;
-    if (sent !== undefined && !(yield* movesOn(sent))) break;
+    if (sent !== undefined && !(yield* needsNextSentinel(sent))) break;
   }
-  yield* demandNoCooldown(ctx, chat.group);
+  yield* requireNoCooldown(ctx, chat.group);
   return last;
 }

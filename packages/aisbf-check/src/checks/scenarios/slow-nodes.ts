@@ -3,11 +3,11 @@ import { type Exchange, hasResponse } from '../../contracts/exchange.js';
 import { destinationName } from '../../model/key.js';
 import { SLOW_MS, slownessOf } from '../../patterns/slowness.js';
 
-/** Nodes that are late on every new connection while others are not. Their delays are no reason to look for a second cause. */
+/** Returns the nodes that are slow on every new connection while other nodes are not. Their other delays need no second explanation. */
 export function slowNodesIn(all: readonly Exchange[]): ReadonlySet<string> {
   const reads = all.filter(({ request }) => request.to.kind === 'node' && request.fresh === true && request.chat === undefined);
   const byNode = Object.entries(groupBy(reads.filter(hasResponse), ({ request }) => destinationName(request.to)));
-  const [slow, quick] = partition(byNode, ([, own]) => own.every(({ tookMs }) => tookMs >= SLOW_MS));
-  const controls = quick.flatMap(([, own]) => own);
-  return new Set(slow.flatMap(([node, own]) => (slownessOf(own, controls) === undefined ? [] : node)));
+  const [slow, quick] = partition(byNode, ([, exchanges]) => exchanges.every(({ tookMs }) => tookMs >= SLOW_MS));
+  const controls = quick.flatMap(([, exchanges]) => exchanges);
+  return new Set(slow.flatMap(([node, exchanges]) => (slownessOf(exchanges, controls) === undefined ? [] : node)));
 }

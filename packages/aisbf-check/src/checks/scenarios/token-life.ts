@@ -12,20 +12,21 @@ import { type TokenRow, tokenRow } from '../probes/token-row.js';
 import { windowMs } from './convergence.js';
 import { isDeactivated } from './token-owner.js';
 
-const KNOWN: Sight = { kind: 'refusal', refusal: 'user-token-on-global-path' };
-const UNKNOWN: Sight = { kind: 'refusal', refusal: 'unknown-token' };
+/** A node rejects a user token on a global path either way, but its message shows whether it knows the token. */
+const TOKEN_KNOWN: Sight = { kind: 'refusal', refusal: 'user-token-on-global-path' };
+const TOKEN_UNKNOWN: Sight = { kind: 'refusal', refusal: 'unknown-token' };
 
-/** What happens to the token, in this order. */
+/** The changes that are made to the token, in order. */
 export const changeNames = ['added', 'switched-off', 'switched-on', 'deleted'] as const;
 export type ChangeName = (typeof changeNames)[number];
 
 const statementFor = (row: TokenRow, name: ChangeName): Step =>
   ({ added: row.putIn, 'switched-off': row.switched(0), 'switched-on': row.switched(1), deleted: row.takenOut })[name];
 
-/** The token probe once more for each change: its responses are other ones. */
+/** Builds the token probe for one change. Each change has a separate key, because the responses differ. */
 function probe(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
-  const sent = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
-  return { ...sent, key: `${sent.key} ${name}` };
+  const request = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
+  return { ...request, key: `${request.key} ${name}` };
 }
 
 function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
@@ -37,14 +38,14 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
     watchers: probedNodes(ctx.cluster).map(({ id }) => ({
       node: id,
       ask: probe(ctx, id, row, name),
-      until: isKnown ? KNOWN : UNKNOWN,
-      meanwhile: isKnown ? UNKNOWN : KNOWN,
+      until: isKnown ? TOKEN_KNOWN : TOKEN_UNKNOWN,
+      meanwhile: isKnown ? TOKEN_UNKNOWN : TOKEN_KNOWN,
     })),
   };
 }
 
-/** ONE series for all nodes: these changes of a token row of that user, one after the other. It is removed in the end. */
-function tokenLife(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
+/** Builds one probe for all nodes that makes these changes to a canary token in order, and finally deletes the token. */
+function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
   const row = tokenRow(ctx, identity, 'revocation', ' revocation');
   return convergenceRequest({
     title: `the life of a token of ${identity.username ?? ''}, watched by every node`,
@@ -55,8 +56,8 @@ function tokenLife(ctx: CheckContext, identity: Identity, names: readonly Change
   });
 }
 
-/** The database does not have the user, so the row could not be put there. */
-function isAbsent({ outcome }: Observation): boolean {
+/** Whether no row was inserted because the database lacks the user. */
+function isUserMissing({ outcome }: Observation): boolean {
   const made = outcome.kind === 'answered' && outcome.answer.kind === 'convergence' ? outcome.answer.changes[0]?.made : undefined;
   return made?.kind === 'answered' && made.answer.kind === 'sql' && made.answer.affected === 0;
 }
@@ -67,16 +68,16 @@ const isShownNowhere = ({ outcome }: Observation): boolean =>
   outcome.answer.changes[0]?.watched.every(({ shown }) => shown === undefined) === true;
 
 /**
- * Changes a token of the dedicated test user while every node is watched. Undefined where the database lacks that user. Checks that want the
- * same changes share them.
+ * Changes a token of the dedicated test user while every node is polled. Returns undefined if the database lacks that user. Checks that
+ * request the same changes share the probe.
  */
 export const watchedToken = shared(
   (names: readonly ChangeName[]) => names.join(),
   function* (ctx, names): Judging<ConvergenceRequest | undefined> {
     for (const identity of writableUsers(ctx)) {
-      const request = tokenLife(ctx, identity, names);
+      const request = tokenLifecycleRequest(ctx, identity, names);
       const observation = yield* observe(request);
-      if (isAbsent(observation)) continue;
+      if (isUserMissing(observation)) continue;
       if (isShownNowhere(observation) && (yield* isDeactivated(identity)))
         end(needMissing('an active user', `${identity.username} is deactivated, so no node accepts a new token of that user`));
       return request;

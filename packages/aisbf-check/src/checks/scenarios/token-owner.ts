@@ -4,17 +4,17 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observe } from '../core/judging.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** What the declared database says of a token: whose it is, and what its user may do. */
+/** The owner and permissions of a token, according to the declared database. */
 export interface TokenOwner {
   readonly username: string;
   readonly scope: string;
   /** Undefined where the release has no roles. */
   readonly role: string | undefined;
-  /** False: the token is revoked, or its user is disabled. */
+  /** False if the token is revoked or its user is disabled. */
   readonly isActive: boolean;
 }
 
-/** The row of an identity's token with its user. At most one: tokens are unique. */
+/** Builds the query for an identity's token and its user. It returns at most one row, because tokens are unique. */
 export function ownerRequest({ contract }: CheckContext, { id }: Identity): SqlRequest {
   const users = contract.requiredColumns['users'] ?? [];
   const columns = [
@@ -38,7 +38,7 @@ export type OwnerLookup =
   /** The database could not be read. */
   | { readonly kind: 'unread'; readonly why: string };
 
-/** Looks up whose token an identity has. */
+/** Looks up the owner of an identity's token. */
 export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<OwnerLookup> {
   const { outcome } = yield* observe(ownerRequest(ctx, identity));
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
@@ -60,7 +60,7 @@ export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<Own
   };
 }
 
-/** Whether the database has the user switched off. Nodes then reject all its tokens, a canary among them. */
+/** Whether the user is disabled in the database. Nodes then reject all of the user's tokens, including a canary token. */
 export function* isDeactivated({ username = '' }: Pick<Identity, 'username'>): Judging<boolean> {
   const request = sqlRequest({
     title: `whether ${username} is active`,

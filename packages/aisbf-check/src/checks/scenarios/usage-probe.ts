@@ -14,16 +14,16 @@ export interface UsageProbe {
 }
 
 /**
- * A chat of its own between two counts of its token's usage rows for that provider. The count must rise by exactly one, so the chat shares
- * no completion with other checks: one that was already asked would write no row.
+ * Builds a probe that counts a token's usage rows, sends a chat, and waits for the count to rise by 1. The chat is not shared with other
+ * checks, because a chat that was already sent would write no new row.
  */
 export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', withinMs = 5000 } = {}): UsageProbe | undefined {
-  const way = allowed(ctx, 'spends') ? completionRoute(ctx) : undefined;
-  if (way === undefined) return undefined;
-  const { identity, model } = way;
+  const route = allowed(ctx, 'spends') ? completionRoute(ctx) : undefined;
+  if (route === undefined) return undefined;
+  const { identity, model } = route;
   const chat = chatRequest(ctx, { to: toNode(node), identity, model, providers: ownCandidates(model, identity), nth });
   if (chat === undefined) return undefined;
-  const count = usageCount(way, node);
+  const count = usageCount(route, node);
   const bracket = bracketRequest({
     title: `usage rows of ${identity.id} around a chat through ${node}`,
     effect: 'spends',
@@ -35,11 +35,11 @@ export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', wit
   return { chat, bracket };
 }
 
-/** The count before the chat; undefined where there is none. */
+/** Returns the number of rows before the chat, or undefined if they could not be counted. */
 export const rowsBefore = (outcome: Outcome): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? countOf(outcome.answer.before[0]) : undefined;
 
-/** By how many rows the count rose around the chat; undefined where they could not be counted. */
+/** Returns the number of rows that the chat added, or undefined if they could not be counted. */
 export function risenBy(outcome: Outcome): number | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const [before, after] = [rowsBefore(outcome), countOf(outcome.answer.after[0]?.outcome)];

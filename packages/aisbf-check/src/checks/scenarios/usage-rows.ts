@@ -6,30 +6,30 @@ import type { CheckContext } from '../core/check.js';
 import { allowed, completingRoutes, identityOf } from '../core/nodes.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** A direct chat of a user's token: it writes exactly one usage row, on every release measured. */
+/** A direct chat with a user's token. On every release that was measured, it writes exactly one row to `user_token_usage`. */
 export interface CountedChat {
   readonly identity: Identity;
   readonly model: ModelRef;
 }
 
-const COUNT =
+const COUNT_SQL =
   'SELECT COUNT(*) AS n FROM user_token_usage g JOIN user_api_tokens t ON t.id = g.token_id WHERE t.token = ? AND g.provider_id = ?';
 
-export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT;
+export const isUsageCount = ({ sql }: SqlRequest): boolean => sql === COUNT_SQL;
 
-/** Counts the usage rows of a token for a provider. */
+/** Builds the query that counts the usage rows of a token for a provider. */
 export const usageCount = ({ identity, model }: CountedChat, nth?: string): SqlRequest =>
   sqlRequest({
     title: `usage rows of ${identity.id} for ${model.id}`,
-    sql: COUNT,
+    sql: COUNT_SQL,
     params: [{ tokenOf: identity.id }, model.id],
     ...omitUndefined({ nth }),
     factors: { identity: identity.id },
   });
 
-/** The declared direct chat of a user's token: such a chat writes exactly one usage row, on every release measured. */
+/** Finds a declared route whose chats write usage rows. It prefers a user's own provider. */
 export function completionRoute(ctx: CheckContext): CountedChat | undefined {
-  const ways = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
+  const candidates = completingRoutes(ctx.cluster).flatMap((route): readonly CountedChat[] => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     return route.identities.flatMap((id) => {
@@ -40,9 +40,9 @@ export function completionRoute(ctx: CheckContext): CountedChat | undefined {
         : [];
     });
   });
-  return ways.find(({ model }) => model.kind === 'user-provider') ?? ways[0];
+  return candidates.find(({ model }) => model.kind === 'user-provider') ?? candidates[0];
 }
 
-/** The same where a run counts the rows of all its chats: only a canary row shows which nodes must write them. */
+/** Returns that route if the run may count the rows of all its chats. That needs a canary row, which shows which nodes must write them. */
 export const countedRoute = (ctx: CheckContext): CountedChat | undefined =>
   allowed(ctx, 'spends') && allowed(ctx, 'mutates') ? completionRoute(ctx) : undefined;

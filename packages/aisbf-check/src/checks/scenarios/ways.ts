@@ -4,23 +4,23 @@ import type { Refusal } from '../../model/refusal.js';
 import { attempt, type Judging } from '../core/judging.js';
 import { answered } from '../core/responses.js';
 
-const WRONG_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-unknown', 'provider-unknown', 'model-malformed']);
-const WRONG_PATHS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
+const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-unknown', 'provider-unknown', 'model-malformed']);
+const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
 
-/** Whether a response says that this way leads nowhere for that identity; no provider was asked then. */
+/** Whether a response shows that this identity must use another path or model name. No provider was called in that case. */
 export const isWrongWay = ({ code, refusal }: ChatMeaning): boolean =>
-  WRONG_CODES.has(code) || (refusal !== undefined && WRONG_PATHS.has(refusal));
+  UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
-/** What a chat means that was sent; undefined where it got no response. */
+/** Sends a chat and returns the meaning of its response, or undefined if there is no response. */
 export function* meaningOf(request: HttpRequest): Judging<ChatMeaning | undefined> {
   const response = yield* attempt(answered(request));
   return response.kind === 'value' ? response.value.reading.meaning : undefined;
 }
 
-/** The chat by one of the contract's ways. */
-export type OnWay = (to: Destination, way: ChatTarget) => HttpRequest | undefined;
+/** Builds a chat for one target, which is a pair of path and model name. */
+export type OnWay = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
 
-/** A chat that was sent by a way, and what came of it. */
+/** A chat that was sent to one target, and the meaning of its response. */
 export interface Tried {
   readonly way: ChatTarget;
   readonly question: HttpRequest;
@@ -28,17 +28,17 @@ export interface Tried {
 }
 
 /**
- * Tries the ways in their order until the destination does not call one wrong; the first of all where it calls every one wrong. Undefined
- * where there is no way.
+ * AISBF offers a model under different paths and names, depending on the caller's role. This tries those targets in order and returns the
+ * first attempt that is not rejected as a wrong target, or the first attempt if all are. Returns undefined if there is no target.
  */
-export function* tryWays(to: Destination, ways: readonly ChatTarget[], on: OnWay): Judging<Tried | undefined> {
-  let first: Tried | undefined;
-  for (const way of ways) {
-    const request = on(to, way);
+export function* tryWays(to: Destination, targets: readonly ChatTarget[], buildRequest: OnWay): Judging<Tried | undefined> {
+  let firstRejected: Tried | undefined;
+  for (const way of targets) {
+    const request = buildRequest(to, way);
     if (request === undefined) continue;
-    const tried = { way, question: request, meaning: yield* meaningOf(request) };
+    const tried: Tried = { way, question: request, meaning: yield* meaningOf(request) };
     if (tried.meaning === undefined || !isWrongWay(tried.meaning)) return tried;
-    first ??= tried;
+    firstRejected ??= tried;
   }
-  return first;
+  return firstRejected;
 }

@@ -2,49 +2,50 @@ import { responseView } from '../../contracts/http-response.js';
 import { digest } from '../../model/key.js';
 import type { HttpResponse } from '../../model/observation.js';
 
-/** What tells where a request through the balancer went. */
+/** The evidence of which node served a request through the balancer. */
 export interface Origin {
-  /** The node that responded, where its name in the balancer's header tells it, or a response that only this node gives. */
+  /** The node, identified by the balancer's header or by a response that only this node returns (`effect`). */
   readonly served?: { readonly node: string; readonly by: 'header' | 'effect' };
-  /** True: no node responds like this, although what each of them says is known. */
+  /** True if the responses of all nodes are known and this response matches none of them. */
   readonly isForeign: boolean;
 }
 
-/** What nodes say when they are asked for the same. */
+/** The fingerprints of the nodes' responses to the same request. */
 export interface Prints {
-  /** Nodes that always say the same, by what that is. */
+  /** Maps a fingerprint to the nodes that always return it. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
-  /** Whether each node is among them. */
+  /** Whether every node has a stable fingerprint. */
   readonly areAll: boolean;
 }
 
-/** What a response says, without what belongs to this one only. */
-const printOf = (http: HttpResponse): string => {
+/** Hashes the status and body of a response. Headers are ignored, because they vary between responses. */
+const fingerprintOf = (http: HttpResponse): string => {
   const { status, json, body } = responseView(http);
   return digest([status, json ?? body], 24);
 };
 
-/** @param responses of each node, all to the same request */
+/** Groups nodes by fingerprint, given each node's responses to the same request. Nodes whose responses vary are omitted. */
 export function printsOf(responses: ReadonlyMap<string, readonly HttpResponse[]>): Prints {
   const nodes = new Map<string, string[]>();
-  let known = 0;
-  for (const [node, own] of responses) {
-    const [print, another] = new Set(own.map(printOf));
-    if (print === undefined || another !== undefined) continue;
-    known += 1;
-    const alike = nodes.get(print);
-    if (alike === undefined) nodes.set(print, [node]);
+  let stableNodes = 0;
+  for (const [node, nodeResponses] of responses) {
+    const [fingerprint, another] = new Set(nodeResponses.map(fingerprintOf));
+    if (fingerprint === undefined || another !== undefined) continue;
+    stableNodes += 1;
+    const alike = nodes.get(fingerprint);
+    if (alike === undefined) nodes.set(fingerprint, [node]);
     else alike.push(node);
   }
-  return { nodes, areAll: known === responses.size };
+  return { nodes, areAll: stableNodes === responses.size };
 }
 
-/** Nodes that respond as no other does. */
+/** Returns the nodes whose response differs from that of every other node. */
 export const uniqueNodes = ({ nodes }: Prints): ReadonlySet<string> =>
   new Set([...nodes.values()].flatMap((alike) => (alike.length === 1 ? alike : [])));
 
+/** Determines which node served a response that came through the balancer. */
 export function originOf({ nodes, areAll }: Prints, http: HttpResponse): Origin {
-  const [only, another] = nodes.get(printOf(http)) ?? [];
+  const [only, another] = nodes.get(fingerprintOf(http)) ?? [];
   const isForeign = areAll && only === undefined;
   if (http.servedBy !== undefined) {
     const { node } = http.servedBy;

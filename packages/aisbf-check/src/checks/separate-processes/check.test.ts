@@ -21,18 +21,18 @@ const toLogin = (address: number, query = ''): Outcome =>
 const REFUSED = '?error=Invalid%20username%20or%20password';
 const LOCKED = '?error=Too+many+failed+attempts.+Please+wait+and+try+again.';
 
-/** What aisbf-1, -2 and -3 show, each in turn. Equal numbers are equal marks. */
+/** What aisbf-1, -2 and -3 show, in that order. Equal numbers mean equal values. */
 interface Marks {
-  /** The order of methods; `hidden`: none is shown. */
+  /** The order of HTTP methods, or `hidden` if the node shows none. */
   readonly orders?: readonly (number | 'hidden')[];
-  /** The address that it gives as its own. */
+  /** The address that the node reports for itself. */
   readonly addresses?: readonly number[];
-  /** Where its failed logins are counted, and how many of them lock a name. */
+  /** Which counter gets the node's failed logins, and how many of them lock a name. */
   readonly counters?: readonly number[];
   readonly locksAfter?: readonly number[];
 }
 
-/** The responses with these marks, for one run. No record has failed logins: healthy nodes are sent none. */
+/** Builds the responses of one run with these marks. No record has failed logins, because healthy nodes get none. */
 function showing({ orders = [0, 1, 2], addresses = [1, 1, 1], counters = [0, 1, 2], locksAfter = [] }: Marks): Edit {
   const failures = new Map<string, number>();
   return ({ question }) => {
@@ -75,7 +75,7 @@ goesRed(separateProcesses, [
     }),
   ),
   {
-    fault: 'all of three are one process',
+    fault: 'all three nodes are one process',
     cell: testCase(C),
     code: 'one-process',
     data: { nodes: [A, B, C], proven: true },
@@ -83,8 +83,8 @@ goesRed(separateProcesses, [
   },
   ...(
     [
-      ['two draw the same order by chance, on machines with addresses of their own', { orders: [0, 0, 2], addresses: [1, 2, 1] }, [C]],
-      ['two draw the same order by chance, and containers on all machines have the same address', { orders: [0, 0, 2] }, [C]],
+      ['two nodes have the same order by chance, on machines with different addresses', { orders: [0, 0, 2], addresses: [1, 2, 1] }, [C]],
+      ['two nodes have the same order by chance, and all containers have the same address', { orders: [0, 0, 2] }, [C]],
       ['a proxy hides the marks of one', { orders: [0, 'hidden', 2] }, [A, C]],
     ] as const
   ).map(
@@ -108,7 +108,7 @@ goesRed(separateProcesses, [
     edits: [showing({ ...TWO_ARE_ONE, orders: [0, 'hidden', 2] })],
   },
   {
-    fault: 'a node that locks a name early by itself accuses nobody',
+    fault: 'one node locks a name early by itself',
     cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
@@ -117,14 +117,14 @@ goesRed(separateProcesses, [
     edits: [showing({ ...HIDDEN, locksAfter: [10, 5, 10] })],
   },
   {
-    fault: 'all lock a name early: nobody is accused',
+    fault: 'all nodes lock a name early',
     cell: testCase(B),
     status: 'unknown',
     code: 'inconclusive',
     edits: [showing({ ...HIDDEN, locksAfter: [5, 5, 5] })],
   },
   {
-    fault: 'a node that never locks a name shows nothing',
+    fault: 'a node never locks a name',
     cell: testCase(B),
     status: 'not-applicable',
     code: 'not-declared',
@@ -168,20 +168,20 @@ goesRed(separateProcesses, [
   },
 ]);
 
-describe('what it takes', () => {
+describe('the requests of the check', () => {
   const sentWith = (marks: Marks, options: RerunOptions = {}): readonly HttpRequest[] =>
     rerun({ ...options, checks: [separateProcesses], edits: [showing(marks)] }).sent.filter((one) => one.kind === 'http');
   const logins = (sent: readonly HttpRequest[]) => sent.filter(({ path }) => path === LOGIN);
 
-  test('a healthy cluster is read from, and gets no failed login, whatever is allowed', () => {
+  test('a healthy cluster gets only reads and no failed login, whatever is allowed', () => {
     expect(sentWith({}).map(({ method, effect }) => [method, effect])).toEqual(Array.from({ length: 24 }, () => ['HEAD', 'read']));
   });
 
-  test('nodes that look alike get none where nothing may be written', () => {
+  test('nodes that look alike get no failed login in a read-only run', () => {
     expect(logins(sentWith(TWO_ARE_ONE, { cluster: readOnly }))).toEqual([]);
   });
 
-  test('failed logins go to nodes that look alike, as a change, under a name that says whose it is', () => {
+  test('nodes that look alike get failed logins, as a mutation, under a name that identifies this tool', () => {
     const sent = logins(sentWith({ orders: [0, 0, 2] }));
     expect([A, B, C].map((node) => sent.filter(({ factors }) => factors.node === node).length)).toEqual([11, 11, 0]);
     expect(sent.every(({ effect, form }) => effect === 'mutates' && String(form?.['username']).startsWith('aisbf-check-'))).toBe(true);
@@ -195,7 +195,7 @@ describe('what it takes', () => {
   });
 });
 
-describe('nodes that are one process agree with nobody', () => {
+describe('nodes that are one process count once in a comparison', () => {
   // Nodes are compared with one another only where no release is declared.
   const { release: _, ...cluster } = healthy().started.cluster;
   const record = { ...healthy(), started: { ...healthy().started, cluster } };
@@ -207,18 +207,18 @@ describe('nodes that are one process agree with nobody', () => {
       edits: [showing(TWO_ARE_ONE), ...edits],
     }).results;
 
-  test('two of two: inconclusive', () => {
+  test('is inconclusive if both of two nodes are one process', () => {
     const compared = [...resultsOf(2)].filter(([id]) => !id.startsWith('separate-processes'));
     expect(compared.length).toBeGreaterThan(5);
     for (const [, result] of compared) expect(result).toMatchObject({ status: 'unknown', data: { because: 'one-process' } });
   });
 
-  test('two of three make no majority against the third', () => {
+  test('two such nodes are no majority against a third', () => {
     const results = resultsOf(3, instead(http({ node: C, identity: 'ops', path: '/version' }), answered(200, { version: '0.99.92' })));
     expect(results.get(`same-version/${C}/-/-/-/version`)).toMatchObject({ status: 'fail', code: 'differs-no-majority' });
   });
 
-  test('two of three that agree with the third are two that agree', () => {
+  test('two such nodes pass if they agree with a third', () => {
     expect(resultsOf(3).get(`same-version/${A}/-/-/-/version`)).toMatchObject({ status: 'pass' });
   });
 });

@@ -10,8 +10,8 @@ import { evidenceOf, mostRequests, separations } from './separations.js';
 
 const CHECK = 'separate-processes';
 
-/** A probe that a budget or an end of the run left out: nothing was tried then. */
-function leftOut(responses: Responses, keys: readonly string[]): ProbeResult | undefined {
+/** Returns a "skipped" result if one of these probes was not sent, because of a budget or because the run ended. */
+function skippedResult(responses: Responses, keys: readonly string[]): ProbeResult | undefined {
   for (const key of keys) {
     const outcome = responses.get(key)?.outcome;
     if (outcome?.kind !== 'withheld') continue;
@@ -20,13 +20,18 @@ function leftOut(responses: Responses, keys: readonly string[]): ProbeResult | u
   return undefined;
 }
 
-/** Reading does not tell; failed logins may, where writing is allowed. */
-function hidden(ctx: CheckContext, node: string, reason: string, evidence: readonly string[]): TestResult<SeparateProcessesKind> {
-  const mayLoginsTell = !allowed(ctx, 'mutates') && !declaresSeveralWorkers(ctx.cluster, node);
-  return notApplicable('not-declared', reason, evidence, { because: mayLoginsTell ? 'no-process-mark' : 'no-login-count' });
+/** Returns the result for a node whose process cannot be identified. `because` shows whether failed logins (`mutates`) could still do so. */
+function unidentifiedResult(
+  ctx: CheckContext,
+  node: string,
+  reason: string,
+  evidence: readonly string[],
+): TestResult<SeparateProcessesKind> {
+  const couldLoginsDecide = !allowed(ctx, 'mutates') && !declaresSeveralWorkers(ctx.cluster, node);
+  return notApplicable('not-declared', reason, evidence, { because: couldLoginsDecide ? 'no-process-mark' : 'no-login-count' });
 }
 
-/** Fewer processes than declared are no failure: an idle worker may take none of the connections. */
+/** Judges an address with several processes. Fewer than declared is no failure: an idle worker may take none of the connections. */
 function judgeSeveral(
   ctx: CheckContext,
   node: string,
@@ -49,9 +54,17 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
   const evidence = evidenceOf(ctx, responses, node, state.kind === 'one-process' ? state.nodes : []);
   switch (state.kind) {
     case 'unseen':
-      return leftOut(responses, evidence) ?? hidden(ctx, node, `the dashboard of ${node} does not respond as its release should`, evidence);
+      return (
+        skippedResult(responses, evidence) ??
+        unidentifiedResult(ctx, node, `the dashboard of ${node} does not respond as its release should`, evidence)
+      );
     case 'alike':
-      return hidden(ctx, node, `${state.nodes.join(', ')} look alike, as one in 120 pairs of separate processes does`, evidence);
+      return unidentifiedResult(
+        ctx,
+        node,
+        `${state.nodes.join(', ')} have the same process fingerprint, as 1 in 120 pairs of separate processes does`,
+        evidence,
+      );
     case 'uncounted':
       return notApplicable('not-declared', `${node} never locked a name after failed logins`, evidence, { because: 'no-login-count' });
     case 'several':
@@ -64,17 +77,21 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
       const others = state.nodes.filter((one) => one !== node).join(', ');
       const reason = state.proven
         ? `${node} counts failed logins together with ${others}: they are one process`
-        : `${node} and ${others} give the same address as their own and list methods in the same order: they look like one process`;
+        : `${node} and ${others} report the same address and list HTTP methods in the same order: they look like one process`;
       return fail('one-process', reason, evidence, { nodes: state.nodes, origins: state.origins, proven: state.proven });
     }
     case 'separate':
       return pass(
-        state.by === 'mark' ? `${node} lists methods in an order that its process drew` : `${node} counts failed logins for itself`,
+        state.by === 'mark' ? `${node} has a process fingerprint that no other node has` : `${node} counts failed logins separately`,
         evidence,
       );
   }
 }
 
+/**
+ * Checks that no two node addresses lead to the same process. A process is identified by its "mark": the random order in which it lists HTTP
+ * methods. If marks are not enough, failed logins decide, because each process counts them separately.
+ */
 export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   id: CHECK,
   title: 'every node is a separate process',
@@ -84,7 +101,7 @@ export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined),
   needs: () => [[]],
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
-  // Each test case needs what all nodes are sent.
+  // Each test case needs the requests to all nodes.
   sharesCost: () => CHECK,
   worstCase: (_testCase, ctx) => ({ requests: probedNodes(ctx.cluster).length * mostRequests(ctx), completions: 0 }),
   judge: ({ node = '' }, ctx) => judgeNode(ctx, node),

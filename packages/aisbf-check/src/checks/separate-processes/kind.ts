@@ -1,12 +1,12 @@
-/** What `separate-processes` says of a node. */
+/** The result codes and data of the check `separate-processes`. */
 export interface SeparateProcessesKind {
   readonly code: 'one-process' | 'several-processes' | 'not-declared';
   readonly data: {
     /** The nodes that are one process. */
     readonly nodes: readonly string[];
-    /** Addresses that the node gave as its own: several, where several processes are behind one address. */
+    /** The addresses that the node reports for itself. There are several if several processes share one address. */
     readonly origins: readonly string[];
-    /** By failed logins; else the nodes only look alike. */
+    /** True if failed logins proved that the nodes are one process. Otherwise they only look alike. */
     readonly proven: boolean;
     /** How many processes responded at the node's address, and how many the cluster file declares. */
     readonly processes: number;
@@ -16,18 +16,19 @@ export interface SeparateProcessesKind {
   };
 }
 
-/** What is known of the process behind a node's address. */
+/** What is known about the process behind a node's address. Its "mark" is the random order in which it lists HTTP methods. */
 export type Separation =
-  /** The node did not respond in its own words, so nothing shows. */
+  /** The node did not respond as AISBF does, so nothing is known. */
   | { readonly kind: 'unseen' }
-  /** The node never locked the name: it does not count, or several processes share the address. */
+  /** The node never locked the login name: it does not count failed logins, or several processes share the address. */
   | { readonly kind: 'uncounted' }
+  /** Several processes respond at the address. */
   | { readonly kind: 'several'; readonly processes: number; readonly origins: readonly string[]; readonly leadsTo: readonly string[] }
-  /** It shows a mark that no other node has, or locks a name of its own and counts nothing of what others were sent. */
+  /** The node has a unique mark, or it counts only the failed logins that were sent to it. */
   | { readonly kind: 'separate'; readonly by: 'mark' | 'logins' }
-  /** Alike in what is read; only failed logins would tell. */
+  /** These nodes have the same mark. Only failed logins could show whether they are one process. */
   | { readonly kind: 'alike'; readonly nodes: readonly string[] }
-  /** `proven`: by failed logins; else all of them give the same mark and the same address as their own. */
+  /** These nodes are one process: `proven` by failed logins, or inferred because they have the same mark and report the same address. */
   | { readonly kind: 'one-process'; readonly nodes: readonly string[]; readonly origins: readonly string[]; readonly proven: boolean }
-  /** It locked the shared name too early, and no other node was shown to share its count. */
+  /** The node locked the shared login name too early, but no other node was shown to share its count. */
   | { readonly kind: 'uncertain' };

@@ -9,21 +9,21 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { nodesSharingProcesses } from './overlap.js';
 import { CONNECTIONS, distinctOrders, orderRequests, readOrders } from './workers.js';
 
-/** What reading shows of the process behind an address. */
+/** The fingerprint of the process behind an address. Each AISBF process lists the allowed HTTP methods in a random but fixed order. */
 export type Mark =
-  /** No refusal as a release gives it: no response at all, or (`hidden`) another one. */
+  /** The node did not list its methods: it did not respond, or (`hidden`) it responded differently from AISBF. */
   | { readonly kind: 'unseen'; readonly hidden: boolean }
   /** The order changes from one connection to the next. `leadsTo` names the other nodes that show the same orders. */
   | { readonly kind: 'several'; readonly processes: number; readonly leadsTo: readonly string[] }
-  /** No other node lists the methods in its order, or one does that listens on another port. */
+  /** No other node lists the methods in the same order, except on a different port. */
   | { readonly kind: 'alone' }
-  /** Others list them in the same order: chance in one of 120 pairs. `address`: what all of them give as their own. */
+  /** Other nodes list the same order, as 1 in 120 pairs does by chance. `address` is set if they all report the same address. */
   | { readonly kind: 'alike'; readonly nodes: readonly string[]; readonly address: string | undefined; readonly processes: number };
 
 const addressRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.dashboard.probe });
 
-/** All that the mark of a node is read from. */
+/** Builds all requests from which a node's mark is read. */
 export const markRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
   ...orderRequests(ctx, node, CONNECTIONS.most),
   addressRequest(ctx, node),
@@ -34,7 +34,7 @@ function* addressOf(request: HttpRequest): Judging<URL | undefined> {
   return response.kind === 'ended' ? undefined : ownAddress(response.value.view, response.value.http.headers['location']);
 }
 
-/** The different orders of each node. Workers are usually a setting of the whole cluster, so one node with workers gets all a closer look. */
+/** Returns the distinct orders of each node. Workers are usually set for the whole cluster, so if one node has several, all get more connections. */
 function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, readonly string[]>> {
   const readAll = (connections: number) => together(nodes.map((node) => distinctOrders(ctx, node, connections)));
   const usual = yield* readAll(CONNECTIONS.usual);
@@ -43,36 +43,37 @@ function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging
   return new Map(nodes.map((node, index) => [node, orders[index] ?? []]));
 }
 
-/** The marks of all nodes: the order of a route's methods, and where two nodes have the same, the address that each gives as its own. */
+/** Reads the marks of all nodes. If two nodes list the same order, the addresses that the nodes report for themselves are compared too. */
 export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, Mark>> {
-  const first = yield* together(nodes.map((node) => readOrders(ctx, node, CONNECTIONS.first)));
-  const seen = nodes.filter((_, index) => first[index]?.every(({ methods }) => methods !== undefined));
-  const orders = yield* readOrdersByNode(ctx, seen);
+  const firstOrders = yield* together(nodes.map((node) => readOrders(ctx, node, CONNECTIONS.first)));
+  const listingNodes = nodes.filter((_, index) => firstOrders[index]?.every(({ methods }) => methods !== undefined));
+  const orders = yield* readOrdersByNode(ctx, listingNodes);
   const signatureOf = (node: string): string => orders.get(node)?.join() ?? '';
-  const bySignature = new Map(Object.entries(groupBy(seen, signatureOf)));
-  // All of them, for an address that others give as well.
-  const probed = bySignature.size < seen.length ? seen : [];
-  const given = yield* together(probed.map((node) => addressOf(addressRequest(ctx, node))));
-  const addresses = new Map(probed.map((node, at) => [node, given[at]]));
-  /* Containers on several machines may all have the same: then it is no process's own. */
-  const signaturesAt = new Map<string | undefined, Set<string>>();
+  const bySignature = new Map(Object.entries(groupBy(listingNodes, signatureOf)));
+  // All nodes are probed, to notice an address that nodes with different orders share.
+  const probed = bySignature.size < listingNodes.length ? listingNodes : [];
+  const reported = yield* together(probed.map((node) => addressOf(addressRequest(ctx, node))));
+  const addresses = new Map(probed.map((node, index) => [node, reported[index]]));
+  // Containers on different machines may all report the same address, which then identifies no process.
+  const signaturesByHost = new Map<string | undefined, Set<string>>();
   for (const [node, address] of addresses) {
-    signaturesAt.set(address?.host, (signaturesAt.get(address?.host) ?? new Set<string>()).add(signatureOf(node)));
+    signaturesByHost.set(address?.host, (signaturesByHost.get(address?.host) ?? new Set<string>()).add(signatureOf(node)));
   }
 
   const markOf = (node: string, index: number): Mark => {
     const processes = orders.get(node)?.length;
-    if (processes === undefined) return { kind: 'unseen', hidden: first[index]?.every(({ responded }) => responded) === true };
+    if (processes === undefined) return { kind: 'unseen', hidden: firstOrders[index]?.every(({ responded }) => responded) === true };
     const address = addresses.get(node);
     // A process listens on one port.
-    const same = (bySignature.get(signatureOf(node)) ?? []).filter((other) => {
+    const lookalikes = (bySignature.get(signatureOf(node)) ?? []).filter((other) => {
       const port = addresses.get(other)?.port;
       return address === undefined || port === undefined || port === address.port;
     });
-    const isShared = signaturesAt.get(address?.host)?.size === 1 && same.every((other) => addresses.get(other)?.host === address?.host);
-    const sharedAddress = same.length > 1 && isShared ? address?.host : undefined;
+    const isShared =
+      signaturesByHost.get(address?.host)?.size === 1 && lookalikes.every((other) => addresses.get(other)?.host === address?.host);
+    const sharedAddress = lookalikes.length > 1 && isShared ? address?.host : undefined;
     if (processes > 1 && sharedAddress === undefined) return { kind: 'several', processes, leadsTo: nodesSharingProcesses(node, orders) };
-    return same.length < 2 ? { kind: 'alone' } : { kind: 'alike', nodes: same, address: sharedAddress, processes };
+    return lookalikes.length < 2 ? { kind: 'alone' } : { kind: 'alike', nodes: lookalikes, address: sharedAddress, processes };
   };
   return new Map(nodes.map((node, index) => [node, markOf(node, index)]));
 }

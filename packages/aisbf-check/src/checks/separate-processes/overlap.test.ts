@@ -8,10 +8,10 @@ it('names the nodes whose processes all respond at one more address', () => {
   expect(nodesSharingProcesses('n3', cluster('ab', 'cd', 'abcdef'))).toEqual(['n1', 'n2']);
 });
 
-it('takes one common order for chance', () => {
+it('treats one common order as chance', () => {
   expect(nodesSharingProcesses('n1', cluster('ab', 'bc'))).toEqual([]);
 });
 
-it('takes two common orders for chance in a cluster with many processes', () => {
+it('treats two common orders as chance in a cluster with many processes', () => {
   expect(nodesSharingProcesses('n1', cluster('ab', 'acde', 'bfgh', 'ijkl'))).toEqual([]);
 });

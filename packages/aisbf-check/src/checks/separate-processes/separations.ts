@@ -8,8 +8,8 @@ import type { Separation } from './kind.js';
 import { loginEvidence, mostLogins, proveByLogins } from './logins.js';
 import { type Mark, markRequests, readMarks } from './marks.js';
 
-/** What reading alone says of a node. */
-function byMark(mark: Mark | undefined): Separation {
+/** Returns what a node's mark shows by itself. The mark is the random order in which a process lists HTTP methods. */
+function separationFromMark(mark: Mark | undefined): Separation {
   if (mark === undefined || mark.kind === 'unseen') return { kind: 'unseen' };
   if (mark.kind === 'alone') return { kind: 'separate', by: 'mark' };
   if (mark.kind === 'several') return { ...mark, origins: [] };
@@ -17,28 +17,26 @@ function byMark(mark: Mark | undefined): Separation {
   return address === undefined ? { kind: 'alike', nodes } : { kind: 'one-process', nodes, origins: [address], proven: false };
 }
 
-/** Each worker counts failed logins for itself, so the count proves nothing at an address with several. */
+/** Each worker counts failed logins separately, so the count proves nothing at an address with several workers. */
 const canCountLogins = (ctx: CheckContext, node: string, mark: Mark | undefined): boolean =>
   !declaresSeveralWorkers(ctx.cluster, node) && !(mark !== undefined && 'processes' in mark && mark.processes > 1);
 
-/**
- * Which nodes are one process: what reading shows, and for nodes that it does not tell apart what failed logins show, where writing is allowed.
- */
+/** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
 export const separations = shared(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, Separation>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const marks = yield* readMarks(ctx, nodes);
-    const read = new Map(nodes.map((node) => [node, byMark(marks.get(node))]));
-    // One whose mark is hidden may be any of the others.
+    const fromMarks = new Map(nodes.map((node) => [node, separationFromMark(marks.get(node))]));
+    // A node whose mark is hidden may be the same process as any other node.
     const isHidden = [...marks.values()].some((mark) => mark.kind === 'unseen' && mark.hidden);
     const suspects = nodes.filter((node) => (isHidden || marks.get(node)?.kind === 'alike') && canCountLogins(ctx, node, marks.get(node)));
-    if (suspects.length === 0 || !allowed(ctx, 'mutates')) return read;
-    const proven = yield* proveByLogins(ctx, suspects);
+    if (suspects.length === 0 || !allowed(ctx, 'mutates')) return fromMarks;
+    const fromLogins = yield* proveByLogins(ctx, suspects);
     return new Map(
-      [...read].map(([node, shown]) => {
-        const proof = proven.get(node) ?? shown;
-        return [node, shown.kind === 'separate' && proof.kind !== 'one-process' ? shown : proof];
+      [...fromMarks].map(([node, fromMark]) => {
+        const proof = fromLogins.get(node) ?? fromMark;
+        return [node, fromMark.kind === 'separate' && proof.kind !== 'one-process' ? fromMark : proof];
       }),
     );
   },
@@ -50,7 +48,7 @@ function isEvidence({ key, isOptional }: HttpRequest, responses: Responses): boo
   return outcome !== undefined && !(isOptional && outcome.kind === 'withheld');
 }
 
-/** Keys of what one node was sent, the decisive ones first. */
+/** Returns the keys of the requests that were sent to a node, the decisive ones first. */
 export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string, group: readonly string[]): readonly string[] => [
   ...loginEvidence(ctx, responses, node, group),
   ...markRequests(ctx, node)
@@ -58,5 +56,5 @@ export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string
     .map(({ key }) => key),
 ];
 
-/** The most requests that one node is sent. */
+/** Returns the maximum number of requests to one node. */
 export const mostRequests = (ctx: CheckContext): number => markRequests(ctx, '').length + (allowed(ctx, 'mutates') ? mostLogins(ctx) : 0);

@@ -15,7 +15,10 @@ export const CONNECTIONS = {
   most: 24,
 } as const;
 
-/** The requests that show which processes serve a node's address. The node rejects them, which a guard may count, so most of them go last. */
+/**
+ * Builds the requests that show which processes serve a node's address: each process lists the allowed HTTP methods in its own random order.
+ * The node rejects them, which brute-force protection may count, so most of them are sent after the chats.
+ */
 export const orderRequests = (ctx: CheckContext, node: string, connections: number): readonly HttpRequest[] =>
   Array.from({ length: connections }, (_, index) => {
     const request = methodsRequest(ctx, node, index + 1);
@@ -25,7 +28,7 @@ export const orderRequests = (ctx: CheckContext, node: string, connections: numb
 export interface Order {
   /** Whether the node responded at all. */
   readonly responded: boolean;
-  /** Undefined if the response is not the one that a release gives. */
+  /** The methods in the order of the `Allow` header. Undefined if the response is not AISBF's. */
   readonly methods: string | undefined;
 }
 
@@ -38,13 +41,13 @@ function* readOrder(request: HttpRequest): Judging<Order> {
 export const readOrders = (ctx: CheckContext, node: string, connections: number): Judging<readonly Order[]> =>
   together(orderRequests(ctx, node, connections).map(readOrder));
 
-/** The different orders that a node shows on that many connections, sorted. Each order belongs to another process. */
+/** Returns the distinct orders that a node shows on that many connections, sorted. Each order belongs to a different process. */
 export function* distinctOrders(ctx: CheckContext, node: string, connections: number): Judging<readonly string[]> {
   const orders = yield* readOrders(ctx, node, connections);
   return [...new Set(orders.flatMap(({ methods }) => methods ?? []))].toSorted();
 }
 
-/** Whether several processes serve a node's address, by declaration or by proof. State that one of them keeps says nothing of the others. */
+/** Whether several processes serve a node's address, as declared or as observed. They do not share their in-memory state. */
 export function* hasSeveralWorkers(ctx: CheckContext, node: string): Judging<boolean> {
   return declaresSeveralWorkers(ctx.cluster, node) || (yield* distinctOrders(ctx, node, CONNECTIONS.most)).length > 1;
 }

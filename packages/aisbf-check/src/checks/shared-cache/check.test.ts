@@ -16,7 +16,7 @@ const command =
   (request) =>
     request.kind === 'redis' && request.op.name === name;
 
-/** What Redis says of the entry after a chat through that node. */
+/** Sets the TTL that Redis reports for the entry after a chat through that node. */
 const afterChat =
   (node: string, said: Outcome): Edit =>
   ({ question, outcome }) => {
@@ -56,7 +56,7 @@ goesRed(sharedCache, [
     data: { isDefault: true },
   },
   {
-    fault: 'default prefix, among more keys than a sweep looks at',
+    fault: 'default prefix, with more keys than one scan covers',
     cell: WRITE,
     code: 'key-elsewhere',
     data: { foundUnder: 'aisbf:response:', isDefault: true },
@@ -67,9 +67,9 @@ goesRed(sharedCache, [
       instead(command('ttl'), ({ question }) => redis({ ttl: question.key.includes(' aisbf:response:') ? 600 : ABSENT })),
     ],
   },
-  { fault: 'memory', record: 'node-memory-cache@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'key-nowhere' },
+  { fault: 'a node caches in memory', record: 'node-memory-cache@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'key-nowhere' },
   {
-    fault: 'memory',
+    fault: 'a node caches in memory',
     record: 'node-memory-cache@aisbf-2',
     cell: 'guwebalo/-/-/-/read',
     code: 'not-served-from-cache',
@@ -77,23 +77,29 @@ goesRed(sharedCache, [
     stillGreen: ['lokiguha/-/-/-/read'],
   },
   {
-    fault: 'no good writer',
+    fault: 'no other node wrote an entry',
     cell: 'aisbf-1/-/-/-/read',
     status: 'not-evaluated',
     code: 'need-missing',
     cluster: { nodes: healthy().started.cluster.nodes.slice(0, 2) },
     edits: [lives('aisbf-2', ABSENT), instead(command('scan'), redis({ keys: [] }))],
   },
-  { fault: 'long life', record: 'ttl-too-long', cell: 'lodibadi/-/-/-/write', code: 'ttl-too-long', data: { ttl: 604_800, max: 900 } },
   {
-    fault: 'a short life',
+    fault: 'the TTL is too long',
+    record: 'ttl-too-long',
+    cell: 'lodibadi/-/-/-/write',
+    code: 'ttl-too-long',
+    data: { ttl: 604_800, max: 900 },
+  },
+  {
+    fault: 'the TTL is too short',
     record: 'node-short-ttl@aisbf-3',
     cell: 'lodibadi/-/-/-/write',
     code: 'ttl-too-short',
     data: { ttl: 95, usual: 600 },
     stillGreen: ['lokilozo/-/-/-/write', 'wenajece/-/-/-/write'],
   },
-  { fault: 'endless life', cell: WRITE, code: 'ttl-missing', edits: [lives('aisbf-3', -1)] },
+  { fault: 'the entry never expires', cell: WRITE, code: 'ttl-missing', edits: [lives('aisbf-3', -1)] },
   { fault: 'redis down', record: 'redis-down', cell: 'lodiceha/-/-/-/write', status: 'unknown', code: 'store-unreachable' },
   {
     fault: 'every chat fails',
@@ -117,9 +123,9 @@ goesRed(sharedCache, [
     cluster: oneRoute,
     edits: [instead(http({ node: 'aisbf-3', chat: true }), unanswered('reset')), lives('aisbf-3', ABSENT)],
   },
-  { fault: 'down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'no-answer' },
+  { fault: 'a node is down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/write', code: 'no-answer' },
   {
-    fault: 'not allowed',
+    fault: 'spends is not allowed',
     cell: WRITE,
     status: 'not-evaluated',
     code: 'withheld',
@@ -128,16 +134,16 @@ goesRed(sharedCache, [
   },
 ]);
 
-test('a response that came late says nothing of the lifetime: its entry was written long before', () => {
+test('does not report a short TTL if the response arrived long after the entry was written', () => {
   const isLook: Where = ({ kind, factors }) => kind === 'bracket' && factors.node === 'aisbf-3';
   const judge = (...edits: readonly Edit[]) => resultsOf(lives('aisbf-3', 300), ...edits).get(`shared-cache/${WRITE}`);
   expect(judge()).toMatchObject({ status: 'fail', code: 'ttl-too-short' });
   expect(judge(taking(isLook, 200_000))).toMatchObject({ status: 'pass' });
-  // The chat was sent long before, for another check, and not again.
+  // Another check sent the chat long before, and it was not sent again.
   expect(judge((one) => (isLook(one.question, one) ? { atMs: one.atMs + 200_000 } : undefined))).toMatchObject({ status: 'pass' });
 });
 
-test('a miss of an entry in its last second accuses no reader', () => {
+test('does not fail a reader that misses an entry in its last second', () => {
   expect(resultsOf(lives('aisbf-1', 0), misses('aisbf-3', ['aisbf-1'])).get('shared-cache/aisbf-3/-/-/-/read')).toMatchObject({
     status: 'not-applicable',
     data: { because: 'expired', writer: 'aisbf-1' },
@@ -150,8 +156,8 @@ test.each([
   ['a reader that misses everything', [misses(B, [A, C])], [B]],
   ['a writer that nobody can read', [misses(A, [B]), misses(C, [B])], [B]],
   ['a node that is both', [misses(A, [B]), misses(B, [A, C])], [B, B]],
-  ['nobody where every read misses', [misses(A, [B]), misses(B, [C]), misses(C, [A])], [undefined, undefined, undefined]],
-])('misses name %s', (_, edits, named) => {
+  ['no node if every read misses', [misses(A, [B]), misses(B, [C]), misses(C, [A])], [undefined, undefined, undefined]],
+])('cache misses are attributed to %s', (_, edits, named) => {
   // A healthy run reads each entry through one node only. Any other reader gets the writer's completion too, unless it misses.
   const written = new Map<string | undefined, Outcome>();
   const hits: Edit = ({ question, outcome }) => {

@@ -13,19 +13,20 @@ import { MAX_WRITERS, writersOf } from './writers.js';
 
 const CHECK = 'shared-cache';
 
-/** A read needs another node, and an entry of that node which was seen in Redis. */
+/** Returns the test cases of each node. The `read` case needs a second node, and a cache whose entries can be seen in Redis. */
 const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
   probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
 
-/** The upper bound of the write through one node, with the token probes of so many nodes. */
+/** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
   const writers = writersOf(ctx);
-  /* A rotation as writer first takes controls, at most one for each of the declared direct routes and members; see the docs page. */
+  // A rotation needs control chats first: at most one for each declared route.
   const controls = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider') ? ctx.cluster.routes.length : 0;
   const reads = globalIdentities(ctx.cluster).length * nodesProbed + 4 + ctx.cluster.neighbours.length;
   return { requests: reads + MAX_WRITERS * 2 + controls + 2, completions: writers.length + controls };
 }
 
+/** Checks that a chat through each node leaves an entry in the shared Redis, and that each node serves an entry that another node wrote. */
 export const sharedCache: Check<SharedCacheKind> = defineCheck({
   id: CHECK,
   title: 'every node writes to and reads from the shared response cache',
@@ -51,7 +52,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     const nodes = probedNodes(ctx.cluster).length;
     const { requests, completions } = writeCost(ctx, 1);
     const writes = { requests: requests * nodes, completions: completions * nodes, sharedAs: 'cache writes of all nodes' };
-    // One reader that misses tries the entry of a third node.
+    // If only one reader misses, it also tries the entry of a third node.
     return part === 'read' ? [writes, chats(1), chats(1, 'control of a cache miss')] : [writes];
   },
   *judge({ node = '', part }, ctx) {

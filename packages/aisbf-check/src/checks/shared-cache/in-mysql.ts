@@ -5,7 +5,7 @@ import { fail, notApplicable } from '../core/results.js';
 import type { SharedCacheKind } from './kind.js';
 import { isInRedis, writtenBy } from './write.js';
 
-/** Holds a node to `mysql.responseCache`: its chat must leave no entry in Redis. MySQL's cache is not read, so the result is never a pass. */
+/** Judges a node when the response cache is declared to be in MySQL: its chat must leave no entry in Redis. MySQL is not read, so it never passes. */
 export function* judgeCacheInMysql(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
   const written = yield* writtenBy(ctx, node);
   const { verdict } = written;

@@ -1,6 +1,6 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `shared-cache` says of what a node writes to the response cache, and of what it reads from there. */
+/** The result codes and data of the check `shared-cache`. */
 export interface SharedCacheKind {
   readonly code:
     | 'cached-in-redis'
@@ -12,24 +12,24 @@ export interface SharedCacheKind {
     | 'not-served-from-cache'
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** Of the entry, in seconds; and the most that is accepted. */
+    /** The TTL of the cache entry and the highest accepted TTL, in seconds. */
     readonly ttl: number;
     readonly max: number;
-    /** How long the entries of other nodes live. */
+    /** The TTL of the other nodes' entries. */
     readonly usual: number;
-    /** False: the entry lay under the declared prefix, but by another key than expected. */
+    /** False if the entry was under the declared prefix, but not under the expected key. */
     readonly predicted: boolean;
     /** The prefix that the entry was found under instead of the declared one. */
     readonly foundUnder: string;
     readonly expectedPrefix: string;
-    /** Whether the release uses that prefix where none is set. */
+    /** Whether `foundUnder` is the default prefix of the release. */
     readonly isDefault: boolean;
-    /** The node whose entry another one was to serve. */
+    /** The node that wrote the entry which this node should serve. */
     readonly writer: string;
-    /** Of reader and writer, the one that other pairs single out, and what they show. */
+    /** Whether the reader or the writer caused a miss, and the evidence from other pairs of nodes. */
     readonly faultyNode: string;
     readonly otherPairs: string;
-    /** What the chat came to that should have left an entry. */
+    /** The result code of the chat, if it did not complete. */
     readonly chat: string;
   };
 }

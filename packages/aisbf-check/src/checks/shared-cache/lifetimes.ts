@@ -6,19 +6,20 @@ import { fail, notApplicable } from '../core/results.js';
 import { shared } from '../core/shared.js';
 import type { SharedCacheKind } from './kind.js';
 
-/** Equal settings show nearly equal lifetimes. */
-const MUCH_SHORTER = 0.7;
-const ALIKE = 0.9;
+/** A TTL below this share of the usual TTL is too short. */
+const TOO_SHORT_RATIO = 0.7;
+/** A TTL of at least this share of the usual TTL counts as the same setting. */
+const SAME_TTL_RATIO = 0.9;
 
-/** Seconds that an entry lives. */
+/** The TTL of a cache entry, in seconds. */
 interface Lifetime {
-  /** As Redis said when it was looked for. */
-  readonly left: number;
-  /** With what may have passed since it was written: a slow node's response comes long after that. */
-  readonly most: number;
+  /** The TTL that Redis reported. */
+  readonly remaining: number;
+  /** The highest TTL that the entry can have had at first. A slow node responds long after it wrote the entry. */
+  readonly upperBound: number;
 }
 
-/** How long the entries of each node live, as far as this run has seen any; nothing is sent for it. */
+/** Returns the TTL of each node's entries, from the probes that this run has already sent. */
 function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const seen = new Map<string, Lifetime>();
@@ -26,13 +27,14 @@ function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<strin
     const { node, entry } = request.factors;
     if (request.kind !== 'bracket' || node === undefined || entry !== 'direct') continue;
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
-    // A chat that was sent before is not sent again for it: its entry is as old as that chat.
+    // A chat that another check has already sent is reused, so its entry is as old as that chat.
     const writtenMs = Math.min(atMs, ...request.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
-    for (const [at, { read }] of request.after.entries()) {
+    for (const [index, { read }] of request.after.entries()) {
       if (read.kind !== 'redis' || read.op.name !== 'ttl' || !read.op.key.startsWith(prefix)) continue;
-      const found = outcome.answer.after[at]?.outcome;
-      const left = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;
-      if (left > (seen.get(node)?.left ?? 0)) seen.set(node, { left, most: left + (atMs + durationMs - writtenMs) / 1000 });
+      const found = outcome.answer.after[index]?.outcome;
+      const remaining = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;
+      const maxAgeSeconds = (atMs + durationMs - writtenMs) / 1000;
+      if (remaining > (seen.get(node)?.remaining ?? 0)) seen.set(node, { remaining, upperBound: remaining + maxAgeSeconds });
     }
   }
   return seen;
@@ -45,18 +47,19 @@ const lifetimes = shared(
   },
 );
 
-/** A chat that another check sent long ago has no entry any more, where those of other nodes do not live that long either. */
+/** Withdraws the failure for a missing entry if its chat is older than the TTL of all other nodes' entries. */
 function* unlessExpired(ctx: CheckContext, node: string, missing: TestResult<SharedCacheKind>): Judging<TestResult<SharedCacheKind>> {
   const responses = yield* afterAll();
-  const [look, chat] = missing.evidence.map((key) => responses.get(key));
-  const others = [...lifetimesIn(ctx, responses).values()].map(({ left }) => left);
-  if (look === undefined || chat === undefined || others.length === 0 || look.atMs - chat.atMs < 1000 * Math.max(...others)) return missing;
+  const [lookup, chat] = missing.evidence.map((key) => responses.get(key));
+  const others = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
+  if (lookup === undefined || chat === undefined || others.length === 0 || lookup.atMs - chat.atMs < 1000 * Math.max(...others))
+    return missing;
   return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missing.evidence, { because: 'expired' });
 }
 
 /**
- * Holds the lifetime of a node's entries against those of the others: one that expires sooner is within the declared limit, and no hit for the
- * others. Only where two others agree is it this node that differs.
+ * Compares the TTL of a node's cache entries with that of the other nodes. A much shorter TTL is within the declared maximum, but causes
+ * cache misses on the other nodes. The node fails only if most of the others, and at least 2, agree.
  */
 export function* judgeLifetime(
   ctx: CheckContext,
@@ -65,13 +68,14 @@ export function* judgeLifetime(
 ): Judging<TestResult<SharedCacheKind>> {
   if (written.code === 'key-nowhere') return yield* unlessExpired(ctx, node, written);
   if (written.status !== 'pass' || probedNodes(ctx.cluster).length < 3) return written;
-  const all = yield* lifetimes(ctx, undefined);
-  const own = all.get(node);
-  const others = [...all].filter(([other]) => other !== node).map(([, { left }]) => left);
-  const usual = Math.max(0, ...others);
-  const alike = others.filter((life) => life >= ALIKE * usual).length;
-  if (own === undefined || own.most >= MUCH_SHORTER * usual || alike < 2 || alike * 2 <= others.length) return written;
-  const ttl = own.left;
+  const lifetimeByNode = yield* lifetimes(ctx, undefined);
+  const lifetime = lifetimeByNode.get(node);
+  const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
+  const usual = Math.max(0, ...otherTtls);
+  const agreeing = otherTtls.filter((otherTtl) => otherTtl >= SAME_TTL_RATIO * usual).length;
+  const doOthersAgree = agreeing >= 2 && agreeing * 2 > otherTtls.length;
+  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return written;
+  const ttl = lifetime.remaining;
   const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
   return fail('ttl-too-short', reason, written.evidence, { ttl, usual });
 }

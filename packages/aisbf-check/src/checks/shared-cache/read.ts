@@ -13,7 +13,7 @@ import { chatResult, completionOf } from '../scenarios/chat-result.js';
 import type { SharedCacheKind } from './kind.js';
 import { type Attempted, type Written, writtenBy } from './write.js';
 
-/** What every node wrote. */
+/** Runs the write test on every node, and returns the results by node. */
 export const allWritten = shared(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, Written>> {
@@ -24,24 +24,24 @@ export const allWritten = shared(
   },
 );
 
-/** The nodes after this one, in a ring: so each good writer is read by another node. */
+/** Returns the other nodes in ring order, starting after this one, so that each writer is read by a different node. */
 function othersOf(ctx: CheckContext, node: string): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
-  const at = nodes.indexOf(node);
-  return [...nodes.slice(at + 1), ...nodes.slice(0, at)];
+  const index = nodes.indexOf(node);
+  return [...nodes.slice(index + 1), ...nodes.slice(0, index)];
 }
 
-/** Redis rounds a lifetime to seconds. */
+/** Redis rounds a TTL to whole seconds. */
 const ROUNDING_MS = 500;
 
-/** Whether the lifetime that Redis gave for the entry was over by the time that the reader had responded. */
+/** Whether the entry's TTL may have run out before the reader responded. */
 function* mayHaveExpired(entry: Attempted, read: HttpRequest): Judging<boolean> {
   const ttl = ttlOf(entry) ?? ABSENT;
   const [seen, repeated] = [yield* observe(entry.bracket), yield* observe(read)];
   return ttl >= 0 && repeated.atMs + repeated.durationMs >= seen.atMs + 1000 * ttl - ROUNDING_MS;
 }
 
-/** Sends the writer's very prompt through another node, and judges whether that serves the writer's completion. */
+/** Sends the writer's exact prompt through another node, and judges whether that node serves the writer's completion. */
 export function* judgeRepetition(ctx: CheckContext, node: string, writer: string, entry: Attempted): Judging<TestResult<SharedCacheKind>> {
   const data = { writer };
   const endpoint = yield* attempt(endpointFor(ctx, node, entry.writer));
@@ -64,7 +64,7 @@ export function* judgeRepetition(ctx: CheckContext, node: string, writer: string
       because: 'chat-not-completed',
       chat: chat.code,
     });
-  /* Ids of some providers have a resolution of one second, so the text has to be the same too. */
+  // Some providers derive the id from the current second, so the text must match too.
   if (written.id !== undefined && written.id === read.id && written.text === read.text)
     return pass(`${node} serves the completion that ${writer} cached`, evidence, data);
   if (yield* mayHaveExpired(entry, request))
@@ -75,7 +75,7 @@ export function* judgeRepetition(ctx: CheckContext, node: string, writer: string
   return fail('not-served-from-cache', `${node} calls the provider again for what ${writer} has cached`, evidence, data);
 }
 
-/** Whether the node serves what another node has put into the cache. */
+/** Judges whether a node serves a response that another node has put into the cache. */
 export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
   const written = yield* allWritten(ctx, undefined);
   const others = othersOf(ctx, node);
@@ -83,9 +83,9 @@ export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<
     const entry = written.get(writer)?.entry;
     if (entry !== undefined) return yield* judgeRepetition(ctx, node, writer, entry);
   }
-  // Where no other node could write for want of a declaration, the reader lacks the same.
+  // If no other node could write because the cluster file lacks a key, the read test gets the same result.
   const results = others.flatMap((writer) => written.get(writer)?.verdict ?? []);
   const [first] = results;
   if (first !== undefined && results.every(isUndeclared)) return first;
-  return needMissing('another writer', `no other node's entry is where ${node} should find it`);
+  return needMissing('another writer', `no other node wrote a cache entry that ${node} could read`);
 }

@@ -15,32 +15,32 @@ import { toldByRedis } from '../scenarios/redis.js';
 import type { SharedCacheKind } from './kind.js';
 import { writersOf } from './writers.js';
 
-/** A chat through a node, and what its entry in the response cache should be called. */
+/** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface Attempted extends CachedChat {
   readonly writer: CachedModel;
   readonly endpoint: string;
   readonly key: string;
 }
 
-function* chatBy(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<Attempted> {
+function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<Attempted> {
   const to = toNode(node);
   const { value: endpoint } = yield* endpointFor(ctx, node, writer);
   const key = responseKey(ctx, redis, { to, ...writer }, endpoint);
   return { writer, endpoint, key, ...(yield* cachedChat(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
 
-/** Whether the chat completed, be it that another check sent it. */
+/** Whether the chat completed, even if it was another check that sent it. */
 function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judging<boolean> {
   const wasSent = outcome.kind === 'answered' || (yield* afterAll()).get(chat.key) !== undefined;
   return wasSent && (yield* chatResult(ctx, chat)).status === 'pass';
 }
 
-/** The chat of the first writer that completes; where none does, the last that was tried. Ends the test case where no writer can chat. */
+/** Tries the writers in order. Returns the first chat that completes, or else the last one sent. Ends the test case if none can be sent. */
 function* firstToComplete(ctx: CheckContext, redis: RedisTarget, node: string, writers: readonly CachedModel[]): Judging<Attempted> {
   let last: Attempted | undefined;
   let reason: ProbeResult = undeclared('routes', 'no declared route leads to a completion that could be cached');
   for (const writer of writers) {
-    const tried = yield* attempt(chatBy(ctx, redis, node, writer));
+    const tried = yield* attempt(sendWriterChat(ctx, redis, node, writer));
     if (tried.kind === 'ended') {
       reason = worst([tried.verdict, reason]) ?? reason;
       continue;
@@ -59,10 +59,13 @@ function judgeTtl(redis: RedisTarget, node: string, ttl: number, evidence: reado
   return pass(`a chat through ${node} is cached under ${redis.responsePrefix} for ${ttl} s`, evidence, { ttl });
 }
 
-/** Where a sweep cannot look at all keys: the prefix of those that others use under which the entry lies. */
-function* amongMany(ctx: CheckContext, redis: RedisTarget, key: string): Judging<string | undefined> {
-  const known = [ctx.contract.defaultResponsePrefix, ...ctx.cluster.neighbours.flatMap(({ responsePrefix }) => responsePrefix ?? [])];
-  for (const prefix of new Set(known)) {
+/** Looks for the entry under the default prefix and the neighbours' prefixes. It is the fallback if Redis has too many keys to scan. */
+function* findUnderKnownPrefixes(ctx: CheckContext, redis: RedisTarget, key: string): Judging<string | undefined> {
+  const knownPrefixes = [
+    ctx.contract.defaultResponsePrefix,
+    ...ctx.cluster.neighbours.flatMap(({ responsePrefix }) => responsePrefix ?? []),
+  ];
+  for (const prefix of new Set(knownPrefixes)) {
     if (prefix === redis.responsePrefix) continue;
     const { ttl } = yield* toldByRedis(redisRequest({ name: 'ttl', key: prefix + key.slice(redis.responsePrefix.length) }));
     if (ttl !== undefined && ttl !== ABSENT) return prefix;
@@ -70,7 +73,7 @@ function* amongMany(ctx: CheckContext, redis: RedisTarget, key: string): Judging
   return undefined;
 }
 
-/** The entry is not where it was expected: it may lie under another key, under another prefix, or nowhere. */
+/** Judges an entry that is not under the expected key. It may be under another key, under another prefix, or nowhere. */
 function* judgeAbsent(
   ctx: CheckContext,
   redis: RedisTarget,
@@ -81,9 +84,10 @@ function* judgeAbsent(
   const { keys = [], truncated } = yield* toldByRedis(scan);
   const evidence = [bracket.key, chat.key, scan.key];
   const expectedPrefix = redis.responsePrefix;
-  const own = keys.find((one) => one.startsWith(expectedPrefix));
-  const told = own === undefined ? undefined : yield* attempt(toldByRedis(redisRequest({ name: 'ttl', key: own })));
-  const ttl = told?.kind === 'value' ? told.value.ttl : undefined;
+  const keyUnderPrefix = keys.find((one) => one.startsWith(expectedPrefix));
+  const ttlResponse =
+    keyUnderPrefix === undefined ? undefined : yield* attempt(toldByRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
+  const ttl = ttlResponse?.kind === 'value' ? ttlResponse.value.ttl : undefined;
   if (ttl !== undefined && ttl !== ABSENT) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
   const elsewhere = keys.find((one) => !one.startsWith(expectedPrefix));
   if (elsewhere !== undefined) {
@@ -93,9 +97,9 @@ function* judgeAbsent(
     return fail('key-elsewhere', reason, evidence, { foundUnder, expectedPrefix, isDefault });
   }
   if (truncated === true) {
-    const foundUnder = yield* amongMany(ctx, redis, key);
+    const foundUnder = yield* findUnderKnownPrefixes(ctx, redis, key);
     if (foundUnder === undefined)
-      return unknown('inconclusive', 'Redis holds more keys than one sweep looks at', evidence, { because: 'sweep-truncated' });
+      return unknown('inconclusive', 'Redis has more keys than one scan covers', evidence, { because: 'sweep-truncated' });
     const reason = `a chat through ${node} is cached under ${foundUnder} instead of ${expectedPrefix}`;
     return fail('key-elsewhere', reason, evidence, {
       foundUnder,
@@ -108,8 +112,8 @@ function* judgeAbsent(
 
 function* judgeEntry(ctx: CheckContext, redis: RedisTarget, node: string, attempted: Attempted): Judging<TestResult<SharedCacheKind>> {
   const { bracket, chat, outcome } = attempted;
-  const unanswered = withoutResponse(bracket, outcome);
-  if (unanswered !== undefined) return unanswered;
+  const noResponse = withoutResponse(bracket, outcome);
+  if (noResponse !== undefined) return noResponse;
   const completion = yield* chatResult(ctx, chat);
   if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
   const evidence = [bracket.key, chat.key];
@@ -123,14 +127,14 @@ function* judgeEntry(ctx: CheckContext, redis: RedisTarget, node: string, attemp
   return ttl === ABSENT ? yield* judgeAbsent(ctx, redis, node, attempted) : judgeTtl(redis, node, ttl, evidence);
 }
 
-/** What a chat through a node left in the declared Redis. */
+/** The result of the write test on one node. */
 export interface Written {
   readonly verdict: TestResult<SharedCacheKind>;
-  /** Where the entry is as it should be: another node is to serve it. */
+  /** The entry, which another node should serve. It is set only if the write test passed. */
   readonly entry?: Attempted;
 }
 
-/** A {@link Written} with the writers that were not needed for it. */
+/** A {@link Written} with the writers that were not tried. */
 interface FirstWrite extends Written {
   readonly untried: readonly CachedModel[];
 }
@@ -164,8 +168,8 @@ const isFirstWriteOfAnyNodeInRedis = shared(
 );
 
 /**
- * Chats through a node, and judges what that left in the declared Redis. A route can have `enable_response_cache: false`, so if the first route
- * leaves an entry on no node, the other routes decide.
+ * Sends a chat through a node, and judges the entry that it left in the declared Redis. A route can have `enable_response_cache: false`, so
+ * if the first route leaves no entry on any node, the other routes decide.
  */
 export const writtenBy = shared(byName, function* (ctx, node: string): Judging<Written> {
   const first = yield* firstWriteBy(ctx, node);

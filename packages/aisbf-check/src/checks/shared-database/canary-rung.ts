@@ -9,13 +9,16 @@ import { canaryRow, countOf, rowVanished } from '../scenarios/canary-row.js';
 import { isDeactivated } from '../scenarios/token-owner.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** What a canary row in the declared database says of one node; undefined where none could be inserted for want of a permission or a user. */
+/**
+ * Judges whether a node knows a canary row: a token that this run has just inserted into the declared database. Returns undefined if the
+ * permission or the test user for that is missing.
+ */
 export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const canary = yield* canaryRow(ctx, undefined);
   if (canary === undefined || canary.observation.outcome.kind === 'withheld') return undefined;
   const { bracket, observation } = canary;
-  const unanswered = withoutResponse(bracket, observation.outcome);
-  if (unanswered !== undefined) return unanswered;
+  const noResponse = withoutResponse(bracket, observation.outcome);
+  if (noResponse !== undefined) return noResponse;
   if (observation.outcome.kind !== 'answered' || observation.outcome.answer.kind !== 'bracket') return undefined;
   const { before, problems, removed } = observation.outcome.answer;
   if (countOf(before[0]) !== 1) {
@@ -30,6 +33,7 @@ export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult
   const evidence = [probe.key, bracket.key];
   const { status } = http;
   const { refusal } = reading;
+  // The node rejects a user token on a global path either way, but its message shows whether it found the row.
   if (refusal === 'user-token-on-global-path')
     return pass(`${node} knows the canary row in the declared database`, evidence, { rung: 'mutates' });
   if (refusal === 'unknown-token' && removed === 0) return rowVanished(bracket.key);
@@ -42,6 +46,6 @@ export function* canaryRung(ctx: CheckContext, node: string): Judging<TestResult
       status,
     });
   const data = { rung: 'mutates' as const, status, expected: 403, ...omitUndefined({ refusal }) };
-  if (status === 403) return fail('garbage', `${node} rejects it with an unexpected message`, evidence, data);
-  return fail('unexpected-status', `${node} returns ${status} to a token of the database`, evidence, data);
+  if (status === 403) return fail('garbage', `${node} rejects the canary token with an unexpected message`, evidence, data);
+  return fail('unexpected-status', `${node} returns ${status} for the canary token`, evidence, data);
 }

@@ -20,7 +20,7 @@ const spendsOnly = { allow: ['spends'] } satisfies Partial<Cluster>;
 const SCHEMAS = sql(/information_schema\.tables/);
 const isCanary: Where = ({ kind, effect }) => kind === 'bracket' && effect === 'mutates';
 
-/** Around a chat through each node the usage rows rise by so many. */
+/** Sets how many usage rows a chat through each node adds. */
 const usageRising = (rowsOf: (node: string | undefined) => number): Edit =>
   instead(
     ({ kind, effect }) => kind === 'bracket' && effect === 'spends',
@@ -32,7 +32,7 @@ const usageRising = (rowsOf: (node: string | undefined) => number): Edit =>
 
 goesRed(sharedDatabase, [
   {
-    fault: "a second schema before the nodes' eyes",
+    fault: "the nodes' account sees a second schema",
     cell: VISIBLE,
     code: 'schema-visible-twice',
     data: { schemas: ['aisbf_prod', 'aisbf_staging'] },
@@ -40,7 +40,7 @@ goesRed(sharedDatabase, [
     edits: [instead(SCHEMAS, returning([{ s: 'aisbf_staging' }, { s: 'aisbf_prod' }]))],
   },
   {
-    fault: "no schema before the nodes' eyes",
+    fault: "the nodes' account sees no schema",
     cell: VISIBLE,
     status: 'unknown',
     code: 'inconclusive',
@@ -48,7 +48,7 @@ goesRed(sharedDatabase, [
     edits: [instead(SCHEMAS, returning([]))],
   },
   {
-    fault: 'on a copy',
+    fault: 'a node uses a copy of the database',
     record: 'node-on-other-database-server@aisbf-3',
     cell: 'xilokimu/-/-/-/-',
     code: 'row-not-seen',
@@ -56,24 +56,24 @@ goesRed(sharedDatabase, [
     stillGreen: ['lokiguha/-/-/-/-', SCHEMA],
   },
   {
-    fault: 'on sqlite',
+    fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/-/-/-/-',
     code: 'row-not-seen',
     data: { knowsDeclaredToken: false },
   },
-  { fault: 'all on sqlite', record: 'all-nodes-fell-back', cell: 'lokiguha/-/-/-/-', code: 'row-not-seen' },
+  { fault: 'all nodes use SQLite', record: 'all-nodes-fell-back', cell: 'lokiguha/-/-/-/-', code: 'row-not-seen' },
   {
-    fault: 'on sqlite, reading only',
+    fault: 'a node uses SQLite, in a read-only run',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/-/-/-/-',
     code: 'token-unknown',
     data: { rung: 'read' },
     cluster: readOnly,
   },
-  { fault: 'in order, reading only', cell: N, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
+  { fault: 'a healthy node, in a read-only run', cell: N, status: 'not-evaluated', code: 'need-missing', cluster: readOnly },
   {
-    fault: 'on a copy, spending',
+    fault: 'a node uses a copy of the database, with spends allowed',
     cell: N,
     code: 'usage-not-written',
     data: { rung: 'spends' },
@@ -82,7 +82,7 @@ goesRed(sharedDatabase, [
     edits: [usageRising((node) => (node === 'aisbf-3' ? 0 : 1))],
   },
   {
-    fault: 'others use the token',
+    fault: 'other clients use the token',
     cell: N,
     status: 'unknown',
     code: 'inconclusive',
@@ -102,14 +102,14 @@ goesRed(sharedDatabase, [
     (cell): Red => ({ fault: 'MySQL down', record: 'mysql-down', cell, status: 'unknown', code: 'store-unreachable' }),
   ),
   {
-    fault: 'column lacking',
+    fault: 'a column is missing',
     record: 'migration-behind',
     cell: SCHEMA,
     code: 'schema-incomplete',
     data: { missing: { provider_manual_disabled: ['user_id'] } },
   },
   {
-    fault: 'a table that the account may not look into, so that its columns are not listed',
+    fault: 'the account may not read a table, so its columns are not listed',
     cell: SCHEMA,
     status: 'unknown',
     code: 'store-access',
@@ -123,7 +123,7 @@ goesRed(sharedDatabase, [
 
 const run = (options: RerunOptions = {}): Rerun => rerun({ checks: [sharedDatabase], ...options });
 
-test('a writing account that lacks a right is told, although a completion would prove the same', () => {
+test('reports a missing grant of the writing account, even if a usage row would prove the same', () => {
   const denied: Outcome = { kind: 'unanswered', class: 'store-denied', message: 'SELECT command denied', setting: 'mysql.writeUrl' };
   const { results } = run({ edits: [instead(isCanary, denied), usageRising(() => 1)] });
   expect(results.get(`shared-database/${FIRST}`)).toMatchObject({
@@ -133,7 +133,7 @@ test('a writing account that lacks a right is told, although a completion would 
   });
 });
 
-test('a user that is not in the database is passed over for the next', () => {
+test('skips a user that is not in the database and tries the next', () => {
   const absent: Outcome = {
     kind: 'answered',
     answer: { kind: 'bracket', before: [returning([{ n: 0 }])], stimuli: [], after: [], problems: [] },
@@ -149,12 +149,12 @@ test('a user that is not in the database is passed over for the next', () => {
   expect(results.get(`shared-database/${FIRST}`)).toMatchObject({ status: 'pass', data: { rung: 'mutates' } });
 });
 
-test('where no row can be put in, the spending rung proves the node instead', () => {
+test('falls back to the usage row of a chat if no canary row can be inserted', () => {
   const { results } = run({ edits: [instead(isCanary, unanswered('store-error')), usageRising(() => 1)] });
   expect(results.get(`shared-database/${FIRST}`)).toMatchObject({ status: 'pass', data: { rung: 'spends' } });
 });
 
-test("what the nodes' account sees has a cell where that account is declared, and passes with one schema", () => {
+test("tests the visible schemas if the nodes' account is declared, and passes with one schema", () => {
   expect(sharedDatabase.cells(context()).some(({ part }) => part === 'visible')).toBe(false);
   expect(run().results.get(`shared-database/${VISIBLE}`)).toMatchObject({ status: 'pass', data: { schemas: ['aisbf_prod'] } });
 });
@@ -163,7 +163,7 @@ test.each([
   ['a lab, where `revocation` watches the same series', { environment: 'staging' }, ['added', 'switched-off', 'switched-on', 'deleted']],
   ['production, where tokens only come and go', { convergence: { withinSeconds: 5, inProduction: false } }, ['added']],
 ] as const)('a node that reads a replica knows a new row later: %s', (_place, cluster, names) => {
-  // The canary row comes and goes before the replica has it.
+  // The canary row is deleted before the replica has it.
   const notYet = instead(
     ({ key, factors }) => factors.node === 'aisbf-3' && key.includes('ephemeral shared-database'),
     answered(403, { error: 'Invalid authentication token' }),

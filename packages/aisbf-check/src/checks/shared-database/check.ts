@@ -21,13 +21,13 @@ import { judgeVisible } from './visible.js';
 
 const CHECK = 'shared-database';
 
-/** Any of these proves what reading cannot, with what is declared. */
-const waysBeyondReading = (ctx: CheckContext): readonly Effect[] => [
+/** Returns the permissions that would each allow a proof with this cluster file. Reading alone cannot tell a database from its copy. */
+const provingEffects = (ctx: CheckContext): readonly Effect[] => [
   ...(missingForCanary(ctx) === undefined ? ['mutates' as const] : []),
   ...(completionRoute(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
-/** The failure that reading can show; undefined where it shows none. */
+/** Returns the failure that the read-only test found, if any. */
 function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
   if (known.kind === 'ended') return known.verdict;
   if (known.value.value) return undefined;
@@ -35,23 +35,23 @@ function failureByReading(known: Attempt<Reading<boolean>>, node: string): TestR
   return fail('token-unknown', reason, known.value.evidence, { rung: 'read' });
 }
 
-/** Nothing that was tried or allowed tells more than reading does. */
-function readingOnly(ctx: CheckContext, node: string): ProbeResult {
-  const ways = waysBeyondReading(ctx);
+/** Returns the result when no proof was possible, and names the permission or key that would allow one. */
+function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
+  const effects = provingEffects(ctx);
   const missing = missingForCanary(ctx);
-  if (ways.length === 0 && missing !== undefined)
+  if (effects.length === 0 && missing !== undefined)
     return undeclared(missing, `reading alone cannot prove that ${node} uses the declared database`);
   const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
-  const open = ways.filter((effect) => !allowed(ctx, effect));
-  return needMissing(ways.join(' or '), reason, [], open.length === 0 ? {} : { allow: open.join(' or ') });
+  const notAllowed = effects.filter((effect) => !allowed(ctx, effect));
+  return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow: notAllowed.join(' or ') });
 }
 
 const isDropped = ({ code, data }: TestResult): boolean =>
   code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
 
 /**
- * On a ladder from cheap to sure: a token that is there anyway, a canary row, a usage row of a chat. The last stands in where a canary row cannot be
- * inserted.
+ * Tests a node in up to 3 ways: whether it knows an existing token (read-only), whether it knows a newly inserted canary row, and whether its
+ * chat writes a usage row. The last is the fallback if no canary row can be inserted.
  */
 function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
   if (isAuthenticationOff(ctx.cluster))
@@ -59,24 +59,24 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedD
   const known = yield* attempt(knowsHeldToken(ctx, node));
   const withKnown = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
     known.kind === 'value' ? withData(result, { knowsDeclaredToken: known.value.value }) : result;
-  const first = yield* canaryRung(ctx, node);
-  // A node without any of the users lacks the database, and not only what is new in it.
-  const mayBeLate = first?.code === 'row-not-seen' && !(known.kind === 'value' && !known.value.value);
-  const canary = (mayBeLate ? yield* lateRow(ctx, node) : undefined) ?? first;
-  // Without its row the canary proves nothing, and must not hide what reading shows.
+  const immediate = yield* canaryRung(ctx, node);
+  // A node that does not know an existing token either is on another database, and not on a lagging replica.
+  const mayBeLate = immediate?.code === 'row-not-seen' && !(known.kind === 'value' && !known.value.value);
+  const canary = (mayBeLate ? yield* lateRow(ctx, node) : undefined) ?? immediate;
+  // A canary row that vanished proves nothing, and must not hide a failure of the read-only test.
   if (canary?.code === 'row-vanished' && known.kind === 'value') return failureByReading(known, node) ?? canary;
   if (canary !== undefined && canary.status !== 'unknown') return withKnown(canary);
-  const read = failureByReading(known, node);
-  if (read?.status === 'fail') return read;
+  const readFailure = failureByReading(known, node);
+  if (readFailure?.status === 'fail') return readFailure;
   const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
   const usage = needsUsage ? yield* usageRung(ctx, node) : undefined;
-  // A store that has just dropped this run's own write may drop a node's as well.
+  // A database that has just dropped this run's write may have dropped the node's write as well.
   if (usage?.code === 'usage-not-written' && canary !== undefined && isDropped(canary)) return canary;
-  // A weaker proof does not hide that the better one could not be had for want of a permission.
+  // The weaker proof must not hide that the database denied the permission for the stronger one.
   if (canary?.code === 'store-access' && usage?.status !== 'fail') return canary;
-  const told = [usage, canary, read].filter((result) => result !== undefined);
-  const best = told.find(({ status }) => status === 'pass' || status === 'fail') ?? told[0];
-  return best === undefined ? readingOnly(ctx, node) : withKnown(best);
+  const results = [usage, canary, readFailure].filter((result) => result !== undefined);
+  const best = results.find(({ status }) => status === 'pass' || status === 'fail') ?? results[0];
+  return best === undefined ? unprovenResult(ctx, node) : withKnown(best);
 }
 
 export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
@@ -87,9 +87,9 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
   version: 2,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
   needs(ctx): readonly (readonly Effect[])[] {
-    const ways = waysBeyondReading(ctx).map((effect) => [effect]);
-    // Where nothing declared proves more than reading does, no allowance would help: what is left to judge, the schema, takes none.
-    return ways.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : ways;
+    const effectSets = provingEffects(ctx).map((effect) => [effect]);
+    // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
+    return effectSets.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : effectSets;
   },
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),

@@ -1,6 +1,6 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `shared-database` says of a node, and of the database itself. */
+/** The result codes and data of the check `shared-database`. */
 export interface SharedDatabaseKind {
   readonly code:
     | 'token-unknown'
@@ -11,16 +11,16 @@ export interface SharedDatabaseKind {
     | 'schema-visible-twice'
     | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** How it was proven, from cheap to sure: by reading, by a canary row, by a usage row of a chat. */
+    /** Which test decided: an existing token (`read`), a canary row (`mutates`), or the usage row of a chat (`spends`). */
     readonly rung: 'read' | 'mutates' | 'spends';
-    /** Whether the node knows a token that is there anyway: a copy of the database does, an empty file does not. */
+    /** Whether the node knows an existing token. A node on a copy of the database does, and a node on an empty SQLite file does not. */
     readonly knowsDeclaredToken: boolean;
-    /** How long after the change the node knew a new row, where it did not know one at once: it reads a replica. */
+    /** How long the node took to know a new row. It is set if the node lagged, as it does when it reads from a replica. */
     readonly shownMs: number;
     readonly problems: readonly string[];
-    /** By how many usage rows one chat added. */
+    /** The number of usage rows that one chat added. */
     readonly risen: number;
-    /** What the chat came to that should have left a row. */
+    /** The result code of the chat, if it did not complete. */
     readonly chat: string;
     /** Missing columns by table. */
     readonly missing: Readonly<Record<string, readonly string[]>>;

@@ -12,7 +12,7 @@ import { admitted } from '../scenarios/admitted.js';
 import { countOf } from '../scenarios/canary-row.js';
 import type { Reading } from '../scenarios/endpoint.js';
 
-/** How many active rows of the declared database hold an identity's token: 0 or 1. */
+/** Builds the query that counts the active rows with an identity's token: 0 or 1. */
 export function heldRequest(ctx: CheckContext, identity: Identity): SqlRequest {
   const hasFlag = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
   return sqlRequest({
@@ -23,12 +23,12 @@ export function heldRequest(ctx: CheckContext, identity: Identity): SqlRequest {
   });
 }
 
-/** The first user identity whose token the declared database holds as active. Ends the test case where there is none. */
-const heldIdentity = shared(
+/** Returns the first user identity whose token is active in the declared database. Ends the test case if there is none. */
+const activeIdentity = shared(
   () => '',
   function* (ctx, _: undefined): Judging<Reading<Identity>> {
     const users = userIdentities(ctx.cluster);
-    if (users.length === 0) end(undeclared('user', 'no user identity is declared, and only the database knows the token of one'));
+    if (users.length === 0) end(undeclared('user', 'no user identity is declared, and only user tokens are stored in the database'));
     const observations = yield* observeAll(users.map((identity) => heldRequest(ctx, identity)));
     for (const [index, { question: request, outcome }] of observations.entries()) {
       const result = withoutResponse(request, outcome);
@@ -40,14 +40,14 @@ const heldIdentity = shared(
   },
 );
 
-/** Whether the node knows a token that the declared database holds. A clone knows it too, so `true` proves nothing. */
+/** Whether the node knows a token that is active in the declared database. A copy of the database has it too, so `true` proves nothing. */
 export function* knowsHeldToken(ctx: CheckContext, node: string): Judging<Reading<boolean>> {
-  const held = yield* heldIdentity(ctx, undefined);
-  const request = tokenProbe(ctx, toNode(node), asIdentity(held.value.id));
+  const active = yield* activeIdentity(ctx, undefined);
+  const request = tokenProbe(ctx, toNode(node), asIdentity(active.value.id));
   const { http, reading } = yield* admitted(request);
   const { refusal } = reading;
   const { status } = http;
-  const evidence = [request.key, ...held.evidence];
+  const evidence = [request.key, ...active.evidence];
   if (refusal === 'user-token-on-global-path') return { value: true, evidence };
   if (refusal === 'unknown-token') return { value: false, evidence };
   if (status >= 200 && status < 300)

@@ -7,14 +7,15 @@ import { notForHere, windowMs } from '../scenarios/convergence.js';
 import { type ChangeName, changeNames, watchedToken } from '../scenarios/token-life.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** Where `revocation` runs, its series shows this as well, and nothing more is sent. */
+/** If the check `revocation` may run, its token changes are reused, so that nothing more is sent. */
 const changesFor = (ctx: CheckContext): readonly ChangeName[] => (notForHere(ctx) === undefined ? changeNames : ['added']);
 
+/** Returns the maximum number of requests that polling one node takes. */
 export const mostLateSends = (ctx: CheckContext): number => changesFor(ctx).length * mostSends(windowMs(ctx));
 
 /**
- * A node that did not know a new row at once may read a replica. It uses the shared database if it knows one within the declared time; undefined
- * where it does not.
+ * Gives a second chance to a node that did not know a new row at once, because it may read from a replica. Returns a pass if the node knows
+ * a new token within the declared time, otherwise undefined.
  */
 export function* lateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const series = yield* watchedToken(ctx, changesFor(ctx));

@@ -12,7 +12,7 @@ import type { SharedDatabaseKind } from './kind.js';
 export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
   ctx.contract.inventoryQueries.map(({ id, sql }) => sqlRequest({ title: `inventory ${id}`, sql }));
 
-/** A statement that the store answered with an error is the database's failure; a store that did not answer is nobody's yet. */
+/** A statement that MySQL rejects is a failure. If MySQL does not respond at all, the usual result for a missing response applies. */
 function failureOf({ question: request, outcome }: Observation): ProbeResult | undefined {
   if (outcome.kind === 'unanswered' && outcome.class === 'store-error' && request.kind === 'sql')
     return fail('query-failed', `${request.key} failed: ${outcome.message}`, [request.key], {
@@ -22,19 +22,19 @@ function failureOf({ question: request, outcome }: Observation): ProbeResult | u
   return withoutResponse(request, outcome);
 }
 
-/** The declared database's own test case: inventory queries run, and the columns are there. */
+/** Judges the database itself: the required columns must exist, and the queries that list its contents must succeed. */
 export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
   const columns = columnsRequest(ctx);
   const observations = yield* observeAll([columns, ...inventoryRequests(ctx)]);
   const found = yield* missingColumns(ctx, undefined);
   const missing = found?.columns;
   if (missing !== undefined && Object.keys(missing).length > 0) {
-    const words = Object.entries(missing).map(([table, names]) => `${table}(${names.join(', ')})`);
-    return fail('schema-incomplete', `the declared database lacks ${words.join('; ')}`, [columns.key], { missing });
+    const descriptions = Object.entries(missing).map(([table, names]) => `${table}(${names.join(', ')})`);
+    return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columns.key], { missing });
   }
   const result = worst([...observations.flatMap((one) => failureOf(one) ?? []), ...(found?.hidden.map((one) => one.verdict) ?? [])]);
   if (result !== undefined) return result;
   if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columns.key], { query: columns.sql });
   const evidence = observations.map(({ question: request }) => request.key);
-  return pass('the declared database has the columns the contract needs, and its inventory queries run', evidence);
+  return pass('the declared database has all required columns, and its inventory queries succeed', evidence);
 }

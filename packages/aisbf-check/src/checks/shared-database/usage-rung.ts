@@ -7,21 +7,21 @@ import { chatResult } from '../scenarios/chat-result.js';
 import { risenBy, usageProbe } from '../scenarios/usage-probe.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** What the usage rows say of one node; undefined where no chat of a user may be sent for them. */
+/** Judges whether a chat through a node writes its usage row to the declared database. Returns undefined if no user's chat may be sent. */
 export function* usageRung(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const probe = usageProbe(ctx, node);
   if (probe === undefined) return undefined;
   const { chat, bracket } = probe;
   const { outcome } = yield* observe(bracket);
-  const unanswered = withoutResponse(bracket, outcome);
-  if (unanswered !== undefined) return unanswered;
+  const noResponse = withoutResponse(bracket, outcome);
+  if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
-  const answered = yield* chatResult(ctx, chat);
+  const completion = yield* chatResult(ctx, chat);
   const evidence = [chat.key, bracket.key];
-  if (answered.code === 'no-answer' || answered.status === 'not-evaluated') return answered;
-  if (answered.status !== 'pass')
-    return unknown('inconclusive', `the chat that should leave a row did not complete: ${answered.reason}`, evidence, {
-      chat: answered.code,
+  if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
+  if (completion.status !== 'pass')
+    return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
+      chat: completion.code,
     });
   const risen = risenBy(outcome);
   if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });

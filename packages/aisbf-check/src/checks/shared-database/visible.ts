@@ -7,7 +7,7 @@ import { withoutResponse } from '../core/without-response.js';
 import { sqlRequest } from '../probes/sql.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** The AISBF schemas that an account with the nodes' own grants may see. */
+/** Builds the query for the AISBF schemas that are visible with the nodes' grants. */
 export const visibleRequest = (ctx: CheckContext): SqlRequest =>
   sqlRequest({
     title: "AISBF schemas that the nodes' account may see",
@@ -16,7 +16,10 @@ export const visibleRequest = (ctx: CheckContext): SqlRequest =>
     account: 'nodes',
   });
 
-/** Nodes look for their tables in every schema their account may see: one that sees a second serves from a file after its next start. */
+/**
+ * Judges whether the nodes' account sees exactly one AISBF schema. Nodes look for their tables in every visible schema, and a node that finds
+ * two falls back to a local SQLite file at its next start.
+ */
 export function* judgeVisible(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
   const { question: request, outcome } = yield* observe(visibleRequest(ctx));
   const evidence = [request.key];

@@ -29,6 +29,7 @@ function worstCaseParts(testCase: TestCase, ctx: CheckContext): readonly CostPar
   return test === undefined ? [] : maxCostParts(test);
 }
 
+/** Runs the user's specs. Each test case is one spec, as one identity, on one node or through the balancer. */
 export const specs: Check<SpecResultKind> = defineCheck({
   id: SPECS_CHECK,
   title: 'every spec is met, on every node and through the balancer',

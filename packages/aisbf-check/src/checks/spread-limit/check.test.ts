@@ -19,7 +19,7 @@ const cluster = declaring('node');
 const isOfLimit: Where = (request) => request.kind === 'http' && request.bearer.kind === 'rate-limit';
 const letThrough = instead(isOfLimit, answered(400, { detail: "Invalid config type. Use 'providers', 'rotations', or 'autoselects'" }));
 
-/** After so many requests to that node, or to any, all further ones get a 429. */
+/** Returns 429 for all requests after the given number, counted on that node or on all. */
 function rejectedAfter(requests: number, { node, retryAfter = 60 }: { node?: string; retryAfter?: number } = {}): Edit {
   let sent = 0;
   const headers = { 'content-type': 'application/json', 'retry-after': String(retryAfter) };
@@ -31,7 +31,7 @@ function rejectedAfter(requests: number, { node, retryAfter = 60 }: { node?: str
 
 goesRed(spreadLimit, [
   {
-    fault: 'each node counts for itself where all should count together',
+    fault: 'each node counts separately, but the limit is declared for the cluster',
     record: 'limit-counted-per-node',
     cell,
     code: 'limit-counted-otherwise',
@@ -43,7 +43,7 @@ goesRed(spreadLimit, [
     },
   },
   {
-    fault: 'all nodes count together where each should count for itself',
+    fault: 'all nodes share one count, but the limit is declared per node',
     cell,
     code: 'limit-counted-otherwise',
     data: { declared: 'node', counted: 'cluster', refused: 4, of: 14 },
@@ -84,7 +84,7 @@ goesRed(spreadLimit, [
     edits: [letThrough, ...NODES.map((node) => rejectedAfter(2, { node }))],
   },
   {
-    fault: 'the first node alone has a tighter limit, which its own share does not meet',
+    fault: 'only the first node has a tighter limit, which its share of the requests does not reach',
     cell,
     code: 'limit-tighter',
     data: { nodes: ['aisbf-1'] },
@@ -92,7 +92,7 @@ goesRed(spreadLimit, [
     edits: [letThrough, rejectedAfter(7, { node: 'aisbf-1' })],
   },
   {
-    fault: 'the identity was used a while before',
+    fault: 'the identity was used shortly before',
     cell,
     status: 'unknown',
     code: 'inconclusive',
@@ -101,14 +101,14 @@ goesRed(spreadLimit, [
     edits: [letThrough, rejectedAfter(6, { retryAfter: 20 })],
   },
   {
-    fault: 'a node does not answer',
+    fault: 'a node does not respond',
     cell,
     code: 'no-answer',
     cluster,
     edits: [letThrough, instead(http({ node: 'aisbf-2' }), unanswered('refused'))],
   },
   {
-    fault: 'the identity is not let in',
+    fault: 'the identity is rejected',
     cell,
     status: 'unknown',
     code: 'inconclusive',
@@ -117,7 +117,7 @@ goesRed(spreadLimit, [
     edits: [instead(isOfLimit, answered(403, { error: 'You can only access your own user-specific endpoints.' }))],
   },
   {
-    fault: 'something else is answered 429',
+    fault: 'a 429 has another cause',
     cell,
     status: 'unknown',
     code: 'inconclusive',
@@ -127,13 +127,13 @@ goesRed(spreadLimit, [
   },
 ]);
 
-test('counted over the cluster as declared passes, after one more than the limit and one of every node', () => {
+test('passes a cluster-wide limit after one request over the limit and one more to every node', () => {
   const { results, sent } = rerun({ checks: [spreadLimit], cluster: declaring('cluster'), edits: [letThrough, rejectedAfter(10)] });
   expect(results.get(`spread-limit/${cell}`)).toMatchObject({ status: 'pass', data: { counted: 'cluster' } });
   expect(sent).toHaveLength(11 + 3);
 });
 
-test('without a declared limit it has no subject, nor with one node', () => {
+test('does not apply without a declared limit or with a single node', () => {
   const { rateLimit: _, ...without } = context().cluster;
   expect(spreadLimit.notApplicable({ ...context(), cluster: without })).toMatch(/no rateLimit/);
   expect(spreadLimit.notApplicable(context({ nodes: baseCluster.nodes.slice(0, 1) }))).toMatch(/one node/);

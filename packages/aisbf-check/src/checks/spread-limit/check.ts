@@ -9,6 +9,7 @@ import { exhausting, spread } from './requests.js';
 
 const CHECK = 'spread-limit';
 
+/** Checks whether a client's rate limit is counted per node or across the cluster, by sending requests until they are rejected. */
 export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   id: CHECK,
   title: "a client's rate limit is counted as the cluster file declares",
@@ -24,8 +25,8 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   worstCase(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;
     if (rateLimit === undefined) return { requests: 0, completions: 0 };
-    const more = Math.max(exhausting(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
-    return { requests: spread(ctx, rateLimit).length + more + CONNECTIONS.most, completions: 0 };
+    const followUps = Math.max(exhausting(ctx, rateLimit).length, probedNodes(ctx.cluster).length);
+    return { requests: spread(ctx, rateLimit).length + followUps + CONNECTIONS.most, completions: 0 };
   },
   *judge(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;

@@ -7,20 +7,20 @@ import { answered } from '../core/responses.js';
 import { unknown } from '../core/results.js';
 import { turnedAway } from '../core/without-response.js';
 
-/** A request that a node counted, or rejected as one too many. */
+/** A request that a node counted towards the rate limit, or rejected with 429. */
 export interface Counted {
   readonly key: string;
   readonly node: string;
   readonly isRejected: boolean;
   readonly atMs: number;
-  /** When the response was there. */
+  /** When the response arrived. */
   readonly doneMs: number;
-  /** Of a rejection: in how many seconds the next is let through. */
+  /** The `Retry-After` of a rejection, in seconds. */
   readonly retryAfter: number;
 }
 
-/** Whether it is what the contract has a node say to it: what is let through was counted. */
-function isLetThrough(ctx: CheckContext, { identity: { username } }: RateLimit, { status, json }: ResponseView): boolean {
+/** Whether the node served the request normally, which means that it was counted. */
+function isServed(ctx: CheckContext, { identity: { username } }: RateLimit, { status, json }: ResponseView): boolean {
   if (username !== undefined) return status === ctx.contract.userProbe(username).accepted && json !== undefined;
   return status === 200 && ctx.contract.endpoints.rotations.schema.safeParse(json).success;
 }
@@ -30,8 +30,8 @@ function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judgi
   const { key, factors } = request;
   const { status, headers } = http;
   const node = factors.node ?? '';
-  // Who is not let in is not counted.
-  if (turnedAway(request, view) === undefined && !isLetThrough(ctx, limit, view))
+  // A request that fails for another reason, such as authentication, is not counted.
+  if (turnedAway(request, view) === undefined && !isServed(ctx, limit, view))
     end(
       unknown('inconclusive', `${node} returned ${status}, which says nothing about a client's limit`, [key], {
         because: 'not-counted',
@@ -43,6 +43,6 @@ function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judgi
   return { key, node, isRejected: status === 429, atMs, doneMs: atMs + durationMs, retryAfter };
 }
 
-/** Sends the requests at once. Ends the test case where one of them says nothing about a limit. */
+/** Sends the requests concurrently. Ends the test case if one of them is neither served nor rate-limited. */
 export const sendCounted = (ctx: CheckContext, limit: RateLimit, requests: readonly HttpRequest[]): Judging<readonly Counted[]> =>
   together(requests.map((request) => send(ctx, limit, request)));

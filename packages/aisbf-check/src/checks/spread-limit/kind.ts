@@ -1,20 +1,20 @@
-/** What `spread-limit` says of a client's rate limit. */
+/** The result codes and data of the check `spread-limit`, which tests how a client's rate limit is counted. */
 export interface SpreadLimitKind {
   readonly code: 'limit-tighter' | 'limit-not-in-force' | 'limit-counted-otherwise' | 'not-declared';
   readonly data: {
-    /** Who counts, as the cluster file declares it, and as it was seen; null: neither is what happens. */
+    /** Whether the limit is counted per node or per cluster: as declared, and as observed. Null if the observation fits neither. */
     readonly declared: 'node' | 'cluster';
     readonly counted: 'node' | 'cluster' | null;
     /** The declared limit. */
     readonly requests: number;
     readonly windowSeconds: number;
-    /** How many of the requests were rejected, in all and by each node. */
+    /** The number of rejected requests (`refused`) and of all requests (`of`), in total and by node. */
     readonly refused: number;
     readonly of: number;
     readonly byNode: Readonly<Record<string, { readonly refused: number; readonly of: number }>>;
     /** Nodes that rejected a client too early. */
     readonly nodes: readonly string[];
-    /** The only one of them. */
+    /** The node that rejected too early, if there is exactly one. */
     readonly servedNode: string;
   };
 }

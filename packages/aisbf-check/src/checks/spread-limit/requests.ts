@@ -7,7 +7,7 @@ import { toNode } from '../probes/http.js';
 
 const AS_LIMITED: Bearer = { kind: 'rate-limit' };
 
-/** What costs a node least and is counted: an own path that lists nothing, or what any global token may read. */
+/** Returns the cheapest path that counts towards the limit: a user path that lists nothing, or a listing that any global token may read. */
 const pathFor = (ctx: CheckContext, { identity: { username } }: RateLimit): string =>
   username === undefined ? ctx.contract.endpoints.rotations.path : ctx.contract.userProbe(username).path;
 
@@ -17,27 +17,27 @@ function request(ctx: CheckContext, limit: RateLimit, node: string, nth: string)
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'spends', factors, ...parts };
 }
 
-/** How many of `count` fall to the nth of `nodes`, one after the other. */
+/** Returns how many of `count` requests the nth node gets in a round robin. */
 const shareOf = (count: number, nodes: number, nth: number): number => Math.ceil((count - nth) / nodes);
 
-const several = (ctx: CheckContext, limit: RateLimit, node: string, from: number, to: number): readonly HttpRequest[] =>
+const requestRange = (ctx: CheckContext, limit: RateLimit, node: string, from: number, to: number): readonly HttpRequest[] =>
   Array.from({ length: Math.max(0, to - from) }, (_, index) => request(ctx, limit, node, `${from + index + 1}. of its own`));
 
 const nodesOf = (ctx: CheckContext): readonly string[] => probedNodes(ctx.cluster).map(({ id }) => id);
 
-/** One request more than is allowed, spread over all nodes: so few to each that none is at its end by itself. */
+/** Builds one request more than the limit allows, spread over all nodes, so that no single node reaches the limit. */
 export const spread = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
   const nodes = nodesOf(ctx);
-  return nodes.flatMap((node, nth) => several(ctx, limit, node, 0, shareOf(limit.requests + 1, nodes.length, nth)));
+  return nodes.flatMap((node, nth) => requestRange(ctx, limit, node, 0, shareOf(limit.requests + 1, nodes.length, nth)));
 };
 
-/** After a rejection, one more to every node: counted together, all reject it. */
+/** Builds one more request for every node, to follow a rejection. If the count is shared, all nodes reject it. */
 export const confirming = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] =>
   nodesOf(ctx).map((node) => request(ctx, limit, node, 'once more'));
 
-/** Without one, as many more to the first node as make one too many for it alone. */
+/** Builds the requests that take the first node alone over the limit. They follow if nothing was rejected. */
 export const exhausting = (ctx: CheckContext, limit: RateLimit): readonly HttpRequest[] => {
   const nodes = nodesOf(ctx);
   const [first = ''] = nodes;
-  return several(ctx, limit, first, shareOf(limit.requests + 1, nodes.length, 0), limit.requests + 1);
+  return requestRange(ctx, limit, first, shareOf(limit.requests + 1, nodes.length, 0), limit.requests + 1);
 };

@@ -11,26 +11,26 @@ const direct = (node: string): string => `${node}/ops/direct-beta/direct/-`;
 const BALANCER = '-/ops/direct-beta/balancer/-';
 
 const isStream: Where = (request) => request.kind === 'http' && request.chat?.stream === true;
-/** Directly, or through the balancer. */
+/** Selects streams that were sent directly or through the balancer. */
 const streamsOf =
   (node: string): Where =>
   (request, one) =>
     isStream(request, one) && (http({ node })(request, one) || http({ balancer: node })(request, one));
 
-/** The streams of aisbf-3 have other events. */
+/** Replaces the events in the streams of aisbf-3. */
 const withEvents = (change: (events: readonly string[]) => readonly string[]): readonly Edit[] => [
   patched(streamsOf('aisbf-3'), ({ body }) => ({ body: `${change(body.trim().split('\n\n')).join('\n\n')}\n\n` })),
 ];
 const isLastChunk = (event: string): boolean => event.includes('"stop"');
 
-/** These streams come in five pieces, so many milliseconds apart. */
+/** Makes these streams arrive in 5 chunks, the given milliseconds apart. */
 const apart = (where: Where, gapMs: number): Edit => patched(where, () => ({ arrivalsMs: [0, 1, 2, 3, 4].map((nth) => 20 + nth * gapMs) }));
 
 const garbage = (defect: string) => ({ cell: direct('aisbf-3'), code: 'garbage', data: { defects: [defect] } });
 
 goesRed(streaming, [
   {
-    fault: 'the balancer holds streams back',
+    fault: 'the balancer buffers streams',
     record: 'balancer-buffers-streams',
     cell: '-/riperiso/muwemutu/balancer/-',
     code: 'buffered',
@@ -38,14 +38,14 @@ goesRed(streaming, [
     stillGreen: ['lodibadi/riperiso/muwemutu/direct/-', 'wenajece/riperiso/muwemutu/direct/-'],
   },
   {
-    fault: 'the balancer holds streams back and does not say who served',
+    fault: 'the balancer buffers streams and does not name the upstream',
     cell: BALANCER,
     code: 'buffered',
     cluster: { entry: { url: 'http://balancer' } },
     edits: [apart(isStream, 50), apart(http({ balancer: true }), 0), unnamed],
   },
   {
-    fault: 'one node holds streams back',
+    fault: 'one node buffers streams',
     record: 'node-buffers-streams@aisbf-2',
     cell: 'guwebalo/xivakifo/hacecece/direct/-',
     code: 'buffered',
@@ -69,7 +69,7 @@ goesRed(streaming, [
     edits: withEvents((events) => events.map((event, at) => (at === 1 ? event.replace('chatcmpl-', 'chatcmpl-other-') : event))),
   },
   {
-    fault: 'a node answers streams with a page, chats well',
+    fault: 'a node returns a web page for streams only',
     cell: direct('aisbf-3'),
     code: 'garbage',
     stillGreen: [direct('aisbf-1')],
@@ -82,7 +82,7 @@ goesRed(streaming, [
     edits: [instead(streamsOf('aisbf-3'), unanswered('refused'))],
   },
   {
-    fault: 'directly streams come at once as well',
+    fault: 'direct streams also arrive all at once',
     cell: BALANCER,
     status: 'not-applicable',
     code: 'not-declared',
@@ -91,7 +91,7 @@ goesRed(streaming, [
     edits: [patched(isStream, () => ({ arrivalsMs: [200] }))],
   },
   {
-    fault: 'a node does not answer',
+    fault: 'a node does not respond',
     record: 'node-down@aisbf-2',
     cell: 'guwebalo/xivakifo/hacecece/direct/-',
     status: 'not-evaluated',
@@ -99,7 +99,7 @@ goesRed(streaming, [
     stillGreen: ['lokiguha/xivakifo/hacecece/direct/-'],
   },
   {
-    fault: 'the release harms a provider that is streamed to',
+    fault: 'a stream would put the provider into cooldown on this release',
     cell: 'aisbf-1/ops/direct-alpha/direct/-',
     status: 'not-applicable',
     code: 'not-declared',
@@ -109,15 +109,15 @@ goesRed(streaming, [
 const failuresIn = ({ results }: Rerun) => [...results].filter(([, { status }]) => status === 'fail');
 
 test.each([
-  ['of a provider that answers at once', [0, 0, 0.25]],
-  ['of which one was seen by an observer that stalled', [15, 12, 200]],
-])('streams %s are held by nobody', (_what, gaps) => {
+  ['of a provider that responds all at once', [0, 0, 0.25]],
+  ['of which one was stretched by a stall of this process', [15, 12, 200]],
+])('streams %s are not reported as buffered', (_what, gaps) => {
   const run = rerun({ checks: [streaming], edits: gaps.map((gap, nth) => apart(streamsOf(`aisbf-${nth + 1}`), gap)) });
   expect(failuresIn(run)).toEqual([]);
   expect(run.results.get(`streaming/${direct('aisbf-2')}`)).toMatchObject({ status: 'pass' });
 });
 
-test('one stream that came over time does not accuse the nodes whose streams came at once: it is requested again', () => {
+test('repeats a single gradual stream before it reports other nodes as buffering', () => {
   let streams = 0;
   const isFirstOfThird: Where = (request, one) => streamsOf('aisbf-3')(request, one) && streams++ === 0;
   const run = rerun({ checks: [streaming], edits: [apart(isStream, 0), apart(isFirstOfThird, 50)] });
@@ -125,7 +125,7 @@ test('one stream that came over time does not accuse the nodes whose streams cam
   expect(run.sent.filter((one) => one.kind === 'http' && one.chat?.stream === true && one.factors.node === 'aisbf-3')).toHaveLength(3);
 });
 
-test('what harms a provider is not streamed to, and a direct chat comes before every stream', () => {
+test('sends no stream that would harm a provider, and sends a direct chat before every stream', () => {
   const { sent } = rerun({ checks: [streaming], edits: [apart(isStream, 50)] });
   const chats = sent.flatMap((request) => (request.kind === 'http' && request.chat !== undefined ? [request] : []));
   const streams = chats.filter(({ chat }) => chat?.stream === true);

@@ -9,9 +9,10 @@ import { streamPairs } from './pairs.js';
 import { MAX_TRIES } from './streams.js';
 
 const CHECK = 'streaming';
-/** Members of a rotation that get a direct chat first, at most. */
+/** The assumed maximum number of members of a rotation. Each gets a direct control chat before the stream. */
 const MAX_MEMBERS = 16;
 
+/** Streams a chat over each suitable route, and checks that its chunks are complete and that no proxy buffers them. */
 export const streaming: Check<StreamingKind> = defineCheck({
   id: CHECK,
   title: 'streams arrive complete, in order and unbuffered, from every node and through the balancer',

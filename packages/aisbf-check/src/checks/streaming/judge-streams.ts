@@ -24,12 +24,13 @@ import type { Streamed } from './timing.js';
 
 type Result = TestResult<StreamingKind>;
 
-/** Failures that a stream has of its own, where the same chat completes without streaming. */
-const OWN: readonly string[] = ['garbage', 'upstream-failed', 'no-answer'];
-/** Errors that any request may get. Where others get them too, those checks report the cause. */
-const ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
+/** These failures are attributed to streaming if the same chat completes without it. */
+const STREAM_FAILURES: readonly string[] = ['garbage', 'upstream-failed', 'no-answer'];
+/** Any request may get these errors. If other requests get them too, their checks report the cause. */
+const GENERAL_ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
 
-const othersFail = shared(
+/** Whether any request of the run that is not a stream got a 5xx from a node or a proxy. */
+const doOtherRequestsFail = shared(
   () => '',
   function* (_ctx, _: undefined): Judging<boolean> {
     return httpExchanges((yield* afterAll()).all()).some(
@@ -42,19 +43,19 @@ const othersFail = shared(
 const isDeclared = (ctx: CheckContext, { route }: TestCase): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.streaming === true);
 
-/** What only lacks a declaration says itself what to write. */
-const unlessUndeclared = (result: Result, need: string): Result =>
+/** Turns a result into "not evaluated" for lack of `need`. A result about a missing key stays, because it already says what to add. */
+const asMissingNeed = (result: Result, need: string): Result =>
   isUndeclared(result) ? result : needMissing(need, result.reason, result.evidence);
 
-/** A stream of a slower model costs as much time again, up to three times, and may block its node meanwhile. */
+/** A slower route is streamed only if it declares streaming: up to 3 streams would each take as long again, and may block the node. */
 const MAX_UNDECLARED_CHAT_MS = 10_000;
 
 /** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
-function* notStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Subject): Judging<Result | undefined> {
+function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Subject): Judging<Result | undefined> {
   if (!isDeclared(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
     return undeclared('global', 'no global identity is declared');
   const risk = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
-  if (risk.kind === 'ended') return unlessUndeclared(risk.verdict, "a node's list of providers");
+  if (risk.kind === 'ended') return asMissingNeed(risk.verdict, "a node's list of providers");
   if (isDeclared(ctx, testCase)) return risk.value;
   if (risk.value !== undefined) return notApplicable('not-declared', risk.value.reason);
   const tookMs = (yield* plainChatOf(ctx, testCase, chat))?.durationMs ?? 0;
@@ -62,7 +63,7 @@ function* notStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: Su
   return notApplicable('not-declared', `${route.id} is slow, so it is streamed only with expect.streaming: true`);
 }
 
-/** The completed plain chat of a direct route, which must precede its stream anyway. */
+/** Returns the slowest completed non-streaming chat of a direct route. That chat must precede the stream anyway. */
 function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
   const nodes = nodesBehind(ctx, destinationOf(testCase));
   const sent = yield* together(nodes.map((node) => attempt(tried(ctx, { to: toNode(node), chat }))));
@@ -70,60 +71,60 @@ function* plainChatOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judgin
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
 
-/** A stream that did not complete: its own failure, or the chat's, which route-matrix judges. */
+/** Judges a stream that did not complete. It fails here only if streaming is the cause. Otherwise `route-matrix` reports the chat. */
 function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
   if (result.status !== 'fail') return result;
 
-  const isOwn = OWN.includes(result.code) || (ERRORS.includes(result.code) && !(yield* othersFail(ctx, undefined)));
-  if (isOwn && !isDeclared(ctx, testCase)) {
+  const isCausedByStreaming =
+    STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
+  if (isCausedByStreaming && !isDeclared(ctx, testCase)) {
     if (testCase.node !== undefined) return result;
     const completing = yield* spreadsOn(ctx, chat);
     if (completing.size === probedNodes(ctx.cluster).length) return result;
   }
-  const { verdict: matrix } = yield* withoutSending(ctx, (look) => routeChat(look, testCase));
+  const { verdict: matrix } = yield* withoutSending(ctx, (readOnlyCtx) => routeChat(readOnlyCtx, testCase));
   if (isUndeclared(matrix)) return matrix;
   return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
 }
 
-/** Defects of what came, whatever its timing. */
+/** Returns a result if the content of a stream is defective, regardless of its timing. */
 function defectOf({ question: request, http }: Streamed): Result | undefined {
-  if (http.truncated)
-    return unknown('inconclusive', 'the stream is longer than what is kept', [request.key], { because: 'body-too-large' });
+  if (http.truncated) return unknown('inconclusive', 'the stream is too long to store', [request.key], { because: 'body-too-large' });
   const defects = streamDefects(http.body, request.chat?.mayEndEarly === true);
   return defects.length === 0
     ? undefined
     : fail('garbage', `the stream is truncated or malformed: ${defects.join(', ')}`, [request.key], { defects });
 }
 
-/** What is known of the providers behind a route. */
-type Known = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
+/** The providers behind a route, as far as they are known. */
+type ProviderData = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
 
-function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, known: Known): Judging<Result> {
-  const skipped = yield* notStreamed(ctx, testCase, subject);
-  if (skipped !== undefined) return withData(skipped, known);
+function* judgeChat(ctx: CheckContext, testCase: TestCase, subject: Subject, providerData: ProviderData): Judging<Result> {
+  const skipped = yield* whyNotStreamed(ctx, testCase, subject);
+  if (skipped !== undefined) return withData(skipped, providerData);
   const chat = asStream(subject);
   const streams = yield* attempt(
     testCase.node === undefined ? balancerStreams(ctx, chat) : nodeStreams(ctx, { node: testCase.node, chat }),
   );
-  if (streams.kind === 'ended') return withData(unlessUndeclared(streams.verdict, 'a way to ask for a stream'), known);
+  if (streams.kind === 'ended') return withData(asMissingNeed(streams.verdict, 'a way to ask for a stream'), providerData);
   const { done, failed } = streams.value;
   // Earlier versions streamed to fewer providers, so their records may lack a stream that no route declares.
   if (done.length === 0 && failed?.data.because === 'not-asked' && !isDeclared(ctx, testCase))
-    return withData(notApplicable('not-declared', 'the run sent no such stream'), known);
-  if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, known));
-  for (const one of done) {
-    const defect = defectOf(one);
-    if (defect !== undefined) return withData(defect, known);
+    return withData(notApplicable('not-declared', 'the run sent no such stream'), providerData);
+  if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, providerData));
+  for (const stream of done) {
+    const defect = defectOf(stream);
+    if (defect !== undefined) return withData(defect, providerData);
   }
-  return withData(yield* judgeTiming(ctx, testCase, chat, done), known);
+  return withData(yield* judgeTiming(ctx, testCase, chat, done), providerData);
 }
 
-/** The streams of one route, as one identity gets them through one node or the balancer. */
+/** Judges the streams of one route, as one identity, through one node or the balancer. */
 export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const subject = subjectOf(ctx, testCase);
   if (subject === undefined) return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
   const factors = yield* chatFactors(ctx, testCase, subject);
   const { provider, candidates } = factors;
-  const known = { ...omitUndefined({ provider, candidates }) };
-  return { ...(yield* judgeChat(ctx, testCase, subject, known)), factors };
+  const providerData = omitUndefined({ provider, candidates });
+  return { ...(yield* judgeChat(ctx, testCase, subject, providerData)), factors };
 }

@@ -19,50 +19,58 @@ function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, done: 
   return compare(testCase, yield* spreadsOn(ctx, chat), done);
 }
 
-/** So many other nodes are enough to compare a node with. */
+/** A node is compared with at most this many other nodes. */
 const MAX_OTHERS = 2;
 
-/** Nodes whose streams tell whether those that came at once were held back: the ones that served them, or others that stream over time. */
-function toCompareWith({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): readonly string[] {
-  const overTime = [...spreads].flatMap(([other, spread]) => (other !== node && spread >= FLAT_MS ? [other] : []));
-  if (node !== undefined) return overTime.slice(0, MAX_OTHERS);
+/**
+ * Returns the nodes to compare suspect streams with: for the balancer those that served them, for a node other nodes.
+ * @param spreads for each node, the time between the first and the last chunk of its stream
+ */
+function referenceNodes({ node }: TestCase, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): readonly string[] {
+  const unbuffered = [...spreads].flatMap(([other, spread]) => (other !== node && spread >= FLAT_MS ? [other] : []));
+  if (node !== undefined) return unbuffered.slice(0, MAX_OTHERS);
   const served = new Set(done.map(({ http }) => http.servedBy?.node));
-  return served.has(undefined) ? overTime : overTime.filter((other) => served.has(other));
+  return served.has(undefined) ? unbuffered : unbuffered.filter((other) => served.has(other));
 }
 
-/** A comparison, and the streams that would have confirmed it but were not sent: a run that was cut off before them proves nothing. */
-interface Compared extends Comparison {
+/** A comparison, with the confirming streams that were not sent. A run that ended before them proves nothing. */
+interface ConfirmedComparison extends Comparison {
   readonly notSent?: readonly string[];
 }
 
-/** Compares once more, with as many streams of the others: no result on timing rests on one of them. Undefined where they were not to be had. */
-function* comparedAgain(ctx: CheckContext, testCase: TestCase, chat: Chat, done: readonly Streamed[]): Judging<Compared | undefined> {
-  const others = toCompareWith(testCase, yield* spreadsOn(ctx, chat), done);
+/** Repeats the comparison with several streams of each reference node, so that no result rests on one sample. Undefined if they did not complete. */
+function* confirmComparison(
+  ctx: CheckContext,
+  testCase: TestCase,
+  chat: Chat,
+  done: readonly Streamed[],
+): Judging<ConfirmedComparison | undefined> {
+  const others = referenceNodes(testCase, yield* spreadsOn(ctx, chat), done);
   const steady = yield* steadySpreadsOn(ctx, chat, others);
   if (steady.size === 0) return undefined;
   const spreads = new Map([...steady].map(([node, { spreadMs }]) => [node, spreadMs]));
   return { ...compare(testCase, spreads, done), notSent: [...steady.values()].flatMap(({ notSent }) => notSent) };
 }
 
-/** Other routes whose streams do show whether the balancer holds them back: it is one thing for all. */
-const tellingRoutes = (ctx: CheckContext, { check, route, identity }: TestCase): Judging<readonly string[]> =>
-  withoutSending(ctx, function* (look) {
+/** Returns the other routes whose streams can show whether the balancer buffers. Buffering affects all routes alike. */
+const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCase): Judging<readonly string[]> =>
+  withoutSending(ctx, function* (readOnlyCtx) {
     const others = streamPairs(ctx).filter((pair) => pair.route !== route || pair.identity !== identity);
-    const telling = yield* together(
+    const routes = yield* together(
       others.map(function* (pair): Judging<readonly string[]> {
         const testCase: TestCase = { check, ...pair, entry: 'balancer' };
-        const subject = subjectOf(look, testCase);
+        const subject = subjectOf(readOnlyCtx, testCase);
         if (subject === undefined) return [];
         const chat = asStream(subject);
-        const streams = yield* attempt(balancerStreams(look, chat));
+        const streams = yield* attempt(balancerStreams(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
-        return (yield* comparisonOf(look, testCase, chat, streams.value.done)).elsewhereMs === undefined ? [] : [pair.route];
+        return (yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done)).elsewhereMs === undefined ? [] : [pair.route];
       }),
     );
-    return telling.flat();
+    return routes.flat();
   });
 
-/** Whether streams that completed came as they were sent, or were held back. */
+/** Judges whether the chunks of completed streams arrived as they were sent, or were buffered. */
 export function* judgeTiming(
   ctx: CheckContext,
   testCase: TestCase,
@@ -70,13 +78,13 @@ export function* judgeTiming(
   done: readonly Streamed[],
 ): Judging<TestResult<StreamingKind>> {
   const first = yield* comparisonOf(ctx, testCase, chat, done);
-  const again: Compared | undefined = first.isHeld ? yield* comparedAgain(ctx, testCase, chat, done) : first;
-  const { elsewhereMs, isHeld, notSent = [] }: Compared = again ?? first;
+  const confirmed: ConfirmedComparison | undefined = first.isHeld ? yield* confirmComparison(ctx, testCase, chat, done) : first;
+  const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? first;
   const evidence = [...done.map(({ question: request }) => request.key), ...notSent];
   const spreadMs = longestOf(done);
-  const best = done.find((one) => one.spreadMs === spreadMs);
-  const { pieces = 0, firstMs = 0, maxGapMs = 0 } = best ?? {};
-  const servedNode = best?.http.servedBy?.node;
+  const longest = done.find((one) => one.spreadMs === spreadMs);
+  const { pieces = 0, firstMs = 0, maxGapMs = 0 } = longest ?? {};
+  const servedNode = longest?.http.servedBy?.node;
   const data = {
     tries: done.length,
     pieces,
@@ -85,22 +93,22 @@ export function* judgeTiming(
     spreadMs,
     ...omitUndefined({ elsewhereMs, servedNode }),
   };
-  if (again === undefined)
-    return unknown('inconclusive', 'its pieces come at once, and too few streams from elsewhere completed to compare them with', evidence, {
+  if (confirmed === undefined)
+    return unknown('inconclusive', 'the chunks arrive all at once, and too few other streams completed for a comparison', evidence, {
       ...data,
       because: 'nothing-to-compare-with',
     });
   if (isHeld) {
-    const where = testCase.node === undefined ? 'directly' : 'from other nodes';
-    const reason = `its pieces come within ${spreadMs} ms in ${done.length} streams, ${where} over ${elsewhereMs} ms`;
+    const where = testCase.node === undefined ? 'directly from the nodes' : 'from other nodes';
+    const reason = `all chunks arrive within ${spreadMs} ms in ${done.length} streams, but over ${elsewhereMs} ms ${where}`;
     return fail('buffered', reason, evidence, data);
   }
   if (testCase.node === undefined && elsewhereMs === undefined && !done.some(isSpread)) {
-    const others = yield* tellingRoutes(ctx, testCase);
+    const others = yield* conclusiveRoutes(ctx, testCase);
     if (others.length > 0)
       return pass(`complete and in order; buffering in the balancer is judged by ${others.join(', ')}`, evidence, data);
-    const reason = 'directly the stream arrives in one piece too, so buffering cannot be proven';
+    const reason = 'the stream also arrives in one chunk directly from the nodes, so buffering cannot be proven';
     return notApplicable('not-declared', reason, evidence, { ...data, because: 'one-piece' });
   }
-  return pass(`${pieces} pieces over ${spreadMs} ms, the first after ${firstMs} ms, complete and in order`, evidence, data);
+  return pass(`${pieces} chunks over ${spreadMs} ms, the first after ${firstMs} ms, complete and in order`, evidence, data);
 }

@@ -1,20 +1,21 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `streaming` says of the streams of one route. */
+/** The result codes and data of the check `streaming`. */
 export interface StreamingKind {
   readonly code: 'buffered' | 'not-declared' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** What the chat came to, where no stream could be judged. */
+    /** The result code of the chat, if no stream could be judged. */
     readonly chat: string;
-    /** What a stream lacks, or has out of order. */
+    /** The parts of the stream that are missing or out of order. */
     readonly defects: readonly string[];
-    /** Streams that completed. Of the longest: how many pieces came, and in milliseconds when the first did and how long the rest took. */
+    /** The number of streams that completed. */
     readonly tries: number;
+    /** The longest stream's number of chunks, time to the first chunk, time from first to last chunk, and longest gap. */
     readonly pieces: number;
     readonly firstMs: number;
     readonly spreadMs: number;
     readonly maxGapMs: number;
-    /** How long the same stream takes elsewhere: on other nodes, or directly for the balancer. */
+    /** The `spreadMs` of the same stream on other nodes or, for the balancer, directly from the nodes. */
     readonly elsewhereMs: number;
   };
 }

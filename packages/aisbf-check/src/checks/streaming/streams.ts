@@ -14,42 +14,42 @@ import type { Subject } from '../scenarios/route-chat.js';
 import { sendThroughBalancer, tried } from '../scenarios/send-chat.js';
 import { compareBalancer, FLAT_MS, longestOf, type Streamed, timesOf } from './timing.js';
 
-/** A stream that came at once is requested again, at most so often in all: a stalled observer sees one now and then, a buffer always. */
+/** A stream whose chunks arrive all at once is sent up to this many times. A stall of this process causes that occasionally, a buffer always. */
 export const MAX_TRIES = 3;
 
-/** The chat of a route as a stream, whether the route says so or not. */
+/** Returns the chat of a route as a stream, even if the route does not declare streaming. */
 export const asStream = ({ chat }: Subject): Chat => ({ ...chat, stream: true });
 
-/** The streams of one chat through one destination, each with a prompt of its own. */
+/** The streams of one chat through one destination, each with a unique prompt. */
 export interface Streams {
   readonly done: readonly Streamed[];
-  /** What came of the one that did not complete; none that follows is judged. */
+  /** The result of the stream that did not complete. No further stream is judged after it. */
   readonly failed?: TestResult<ChatKind>;
 }
 
-/** Goes on from the first stream as long as those that came leave a doubt. */
-function* streamsFrom(
+/** Sends the first stream, and repeats it while `needsAnother` returns true, up to {@link MAX_TRIES} streams. */
+function* sendStreams(
   ctx: CheckContext,
   to: Destination,
   chat: Chat,
   first: HttpRequest,
-  doubts: (done: readonly Streamed[]) => boolean,
+  needsAnother: (done: readonly Streamed[]) => boolean,
 ): Judging<Streams> {
   const done: Streamed[] = [];
-  const again = (nth: string) =>
+  const repeatedRequest = (nth: string) =>
     chatRequest(ctx, { to, ...chat, providers: first.chat?.providers, mayEndEarly: first.chat?.mayEndEarly, nth });
   let request: HttpRequest | undefined = first;
   while (request !== undefined) {
     const result: TestResult<ChatKind> = yield* chatResult(ctx, request, {}, { status: 200, streaming: true });
     if (result.code === 'gateway-error' && done.length === 0) {
-      // A second one shows whether a proxy refuses every stream, or failed once.
-      const control = again('control');
+      // A second stream shows whether a proxy rejects every stream or failed only once.
+      const control = repeatedRequest('control');
       if (control !== undefined) yield* observe({ ...control, isOptional: true });
     }
     if (result.status !== 'pass') return { done, failed: result };
     done.push(timesOf(request, (yield* answered(request)).http));
-    const goesOn = done.length < MAX_TRIES && doubts(done);
-    request = goesOn ? again(`again ${done.length}`) : undefined;
+    const shouldRepeat = done.length < MAX_TRIES && needsAnother(done);
+    request = shouldRepeat ? repeatedRequest(`again ${done.length}`) : undefined;
   }
   return { done };
 }
@@ -61,13 +61,13 @@ interface ThroughNode {
   readonly chat: Chat;
 }
 
-/** Streams a chat through one node, and only through this one: what it may reach elsewhere was not looked at. */
+/** Streams a chat through one node only. The providers that it may reach through other nodes have not been verified. */
 export const nodeStreams = shared(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
     const to = toNode(node);
     const { question: request } = yield* tried(ctx, { to, chat });
-    return yield* streamsFrom(ctx, to, chat, request, (done) => longestOf(done) < FLAT_MS);
+    return yield* sendStreams(ctx, to, chat, request, (done) => longestOf(done) < FLAT_MS);
   },
 );
 
@@ -75,33 +75,35 @@ const spreads = shared(chatName, function* (ctx, chat: Chat): Judging<ReadonlyMa
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   const streams = yield* together(nodes.map((node) => attempt(nodeStreams(ctx, { node, chat }))));
   return new Map(
-    streams.flatMap((one, at) => {
-      const node = nodes[at];
-      return node === undefined || one.kind === 'ended' || one.value.done.length === 0 ? [] : [[node, longestOf(one.value.done)] as const];
+    streams.flatMap((stream, index) => {
+      const node = nodes[index];
+      return node === undefined || stream.kind === 'ended' || stream.value.done.length === 0
+        ? []
+        : [[node, longestOf(stream.value.done)] as const];
     }),
   );
 });
 
-/** The longest time over which each node was seen to stream that chat; nodes where no stream of it completed are left out. */
+/** Returns each node's longest spread for a chat: the time from the first to the last chunk. Omits nodes without a completed stream. */
 export const spreadsOn = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
-  withoutSending(ctx, (look) => spreads(look, chat));
+  withoutSending(ctx, (readOnlyCtx) => spreads(readOnlyCtx, chat));
 
-/** How long the shortest of a node's streams took. */
+/** The shortest spread among a node's streams. */
 export interface SteadySpread {
   readonly spreadMs: number;
-  /** Streams that the run did not send: it was cut off, or a version made it that was content with fewer. */
+  /** The keys of streams that were not sent, because the run ended early or an earlier version needed fewer. */
   readonly notSent: readonly string[];
 }
 
 const wasNotSent = (result: TestResult<ChatKind> | undefined): boolean => result?.data.because === 'not-asked';
 
-/** The shortest of all its tries on a node; undefined where one of them did not complete. Sends those that were not needed before. */
+/** Sends all {@link MAX_TRIES} streams to a node and returns the shortest spread. Returns undefined if one of them did not complete. */
 const steadySpread = shared(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatName(chat)]),
   function* (ctx, { node, chat }): Judging<SteadySpread | undefined> {
     const to = toNode(node);
     const { question: request } = yield* tried(ctx, { to, chat });
-    const { done, failed } = yield* streamsFrom(ctx, to, chat, request, () => true);
+    const { done, failed } = yield* sendStreams(ctx, to, chat, request, () => true);
     const notSent = wasNotSent(failed) ? (failed?.evidence ?? []) : [];
     if (done.length === 0 || (done.length < MAX_TRIES && notSent.length === 0)) return undefined;
     return { spreadMs: Math.min(...done.map(({ spreadMs }) => spreadMs)), notSent };
@@ -109,22 +111,22 @@ const steadySpread = shared(
 );
 
 /**
- * {@link spreadsOn}, each the shortest of as many tries as a stream that came at once got: an observer that stalled for a moment saw one of them come over
- * time, hardly all.
+ * Like {@link spreadsOn}, but returns the shortest spread of several streams. A brief stall of this process can stretch one stream, but
+ * hardly all of them.
  */
 export function* steadySpreadsOn(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {
   const spreads = yield* together(nodes.map((node) => attempt(steadySpread(ctx, { node, chat }))));
   return new Map(
-    spreads.flatMap((one, at) => {
-      const node = nodes[at];
-      return node === undefined || one.kind === 'ended' || one.value === undefined ? [] : [[node, one.value] as const];
+    spreads.flatMap((spread, index) => {
+      const node = nodes[index];
+      return node === undefined || spread.kind === 'ended' || spread.value === undefined ? [] : [[node, spread.value] as const];
     }),
   );
 }
 
-/** Streams a chat through the balancer, after the direct ones of all nodes. */
+/** Streams a chat through the balancer, after it was streamed directly from every node. */
 export const balancerStreams = shared(chatName, function* (ctx, chat: Chat): Judging<Streams> {
   const first = yield* sendThroughBalancer(ctx, chat);
   const direct = yield* spreadsOn(ctx, chat);
-  return yield* streamsFrom(ctx, { kind: 'balancer' }, chat, first, (done) => compareBalancer(direct, done).isHeld);
+  return yield* sendStreams(ctx, { kind: 'balancer' }, chat, first, (done) => compareBalancer(direct, done).isHeld);
 });

@@ -2,21 +2,21 @@ import type { HttpResponse } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** If all pieces of a stream arrive within this many milliseconds, the stream may have been buffered. */
+/** If all chunks of a stream arrive within this many milliseconds, the stream may have been buffered. */
 export const FLAT_MS = 50;
-/** Of a stream that is passed on as it comes, at least this share of its direct time is seen. */
-const HELD_SHARE = 0.2;
+/** An unbuffered stream takes at least this share of the time that the same stream takes elsewhere. */
+const MIN_UNBUFFERED_RATIO = 0.2;
 
-/** One stream that completed, by when its pieces came. */
+/** The timing of a completed stream. `pieces` is the number of its chunks. */
 export interface Streamed {
   readonly question: HttpRequest;
   readonly http: HttpResponse;
   readonly pieces: number;
-  /** Milliseconds until the first piece. */
+  /** The time until the first chunk. */
   readonly firstMs: number;
-  /** Between the first piece and the last. */
+  /** The "spread": the time between the first and the last chunk. */
   readonly spreadMs: number;
-  /** Longest wait between two pieces. */
+  /** The longest wait between two chunks. */
   readonly maxGapMs: number;
 }
 
@@ -28,50 +28,51 @@ export function timesOf(request: HttpRequest, http: HttpResponse): Streamed {
   return { question: request, http, pieces: arrivalsMs.length, firstMs, spreadMs, maxGapMs: Math.max(0, ...gaps) };
 }
 
-/** Over how many milliseconds the longest of them came. */
+/** Returns the longest spread among the streams. */
 export const longestOf = (done: readonly Streamed[]): number => Math.max(0, ...done.map(({ spreadMs }) => spreadMs));
 
-/** Whether its pieces came one by one: no buffer does that, and an observer that stalled saw one long pause. */
+/** Whether the chunks arrived gradually. A buffer delivers them at once, and a stall of this process shows as one long gap. */
 export const isSpread = ({ spreadMs, maxGapMs }: Streamed): boolean => spreadMs >= FLAT_MS && maxGapMs <= spreadMs / 2;
 
-/** What streams are held against, and whether they are held back. */
+/** The result of comparing streams with the same streams elsewhere. */
 export interface Comparison {
-  /** How long the same stream takes elsewhere; undefined: there is nothing to compare with. */
+  /** The spread of the same stream elsewhere. Undefined if there is nothing to compare with. */
   readonly elsewhereMs: number | undefined;
+  /** Whether the streams were buffered. */
   readonly isHeld: boolean;
 }
 
-/** The shortest of those that come over time: an observer that stalls for a moment lengthens one of them, and shortens none. */
+/** Returns the shortest unbuffered spread. It is the most reliable one, because a stall of this process only lengthens a spread. */
 function shortestOf(spreads: readonly number[]): number | undefined {
-  const overTime = spreads.filter((spread) => spread >= FLAT_MS);
-  return overTime.length === 0 ? undefined : Math.min(...overTime);
+  const unbuffered = spreads.filter((spread) => spread >= FLAT_MS);
+  return unbuffered.length === 0 ? undefined : Math.min(...unbuffered);
 }
 
-/** The two that matter to any node, of which one may be its own: worked out once, for every node is held against all others. */
+/** Returns the 2 shortest unbuffered spreads and the 2 longest spreads. Two are enough for any node, which ignores its own. */
 const ranked = oncePer((spreads: ReadonlyMap<string, number>) => {
   const ascending = [...spreads].sort(([, a], [, b]) => a - b);
   return { overTime: ascending.filter(([, spread]) => spread >= FLAT_MS).slice(0, 2), longest: ascending.slice(-2).reverse() };
 });
 
 /**
- * Streams of one node against the same ones on other nodes.
- * @param spreads the longest time over which each node was seen to stream
+ * Compares the streams of one node with the same streams on the other nodes.
+ * @param spreads the longest spread of each node
  */
 export function compareNode(node: string, spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): Comparison {
   const { overTime, longest } = ranked(spreads);
   const shortest = overTime.find(([other]) => other !== node)?.[1];
   if (shortest === undefined) return { elsewhereMs: longest.find(([other]) => other !== node)?.[1], isHeld: false };
-  const own = longestOf(done);
-  return { elsewhereMs: shortest, isHeld: own < FLAT_MS && own < shortest * HELD_SHARE };
+  const spreadMs = longestOf(done);
+  return { elsewhereMs: shortest, isHeld: spreadMs < FLAT_MS && spreadMs < shortest * MIN_UNBUFFERED_RATIO };
 }
 
-/** Streams through the balancer against those directly from the nodes. From one that streams nothing over time, the balancer cannot get more. */
+/** Compares streams through the balancer with direct ones. It ignores streams from a node that itself delivers all chunks at once. */
 export function compareBalancer(spreads: ReadonlyMap<string, number>, done: readonly Streamed[]): Comparison {
   const direct = [...spreads.values()];
-  const comesOverTime = (node: string | undefined): boolean =>
+  const isUnbuffered = (node: string | undefined): boolean =>
     node === undefined ? direct.every((spread) => spread >= FLAT_MS) : (spreads.get(node) ?? 0) >= FLAT_MS;
-  const comparable = done.filter(({ http }) => comesOverTime(http.servedBy?.node));
+  const comparable = done.filter(({ http }) => isUnbuffered(http.servedBy?.node));
   const shortest = shortestOf(direct);
   if (shortest === undefined || comparable.length === 0) return { elsewhereMs: undefined, isHeld: false };
-  return { elsewhereMs: shortest, isHeld: comparable.every(({ spreadMs }) => spreadMs < shortest * HELD_SHARE) };
+  return { elsewhereMs: shortest, isHeld: comparable.every(({ spreadMs }) => spreadMs < shortest * MIN_UNBUFFERED_RATIO) };
 }

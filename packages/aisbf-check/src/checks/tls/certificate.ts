@@ -6,59 +6,59 @@ import type { CertificateDefect, TlsKind } from './kind.js';
 
 const DAY_MS = 86_400_000;
 
-/** Whole days that a certificate holds still; negative: it held until so many days ago. */
+/** Returns the whole days until a certificate expires. The number is negative if it has expired. */
 export const daysLeft = ({ validTo }: Certificate, nowMs: number): number => Math.floor((Date.parse(validTo) - nowMs) / DAY_MS);
 
-const hasEnded = ({ validTo }: Certificate, nowMs: number): boolean => Date.parse(validTo) < nowMs;
+const hasExpired = ({ validTo }: Certificate, nowMs: number): boolean => Date.parse(validTo) < nowMs;
 
-const onDay = (iso: string): string => iso.slice(0, 10);
+const dateOf = (iso: string): string => iso.slice(0, 10);
 
 interface Defect {
   readonly code: CertificateDefect;
   readonly reason: string;
-  /** The one of the chain that is meant. */
+  /** The certificate of the chain that has the defect. */
   readonly certificate: Certificate;
   readonly problem?: string;
 }
 
-/** The first of the chain that ends before the others of it; one that has ended, in a chain that is trusted, is not needed for it. */
-function firstToEnd(chain: readonly Certificate[], nowMs: number): Certificate | undefined {
-  return chain.filter((one) => !hasEnded(one, nowMs)).toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo))[0];
+/** Returns the next certificate of the chain to expire. Expired ones are ignored: a chain that is still trusted does not need them. */
+function nextToExpire(chain: readonly Certificate[], nowMs: number): Certificate | undefined {
+  return chain.filter((one) => !hasExpired(one, nowMs)).toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo))[0];
 }
 
-const ofChain = (certificate: Certificate, own: Certificate): string =>
-  certificate === own ? 'its certificate' : `an issuing certificate (${certificate.subject})`;
+const describeCertificate = (certificate: Certificate, leaf: Certificate): string =>
+  certificate === leaf ? 'its certificate' : `an issuing certificate (${certificate.subject})`;
 
-/** What is wrong, worst first: a client hangs up on all of these but the last. */
-function defectsOf(who: string, own: Certificate, response: TlsResponse, nowMs: number, minDays: number): readonly Defect[] {
+/** Returns the defects of a certificate chain, worst first. Clients refuse to connect for all of them except the last. */
+function defectsOf(serverLabel: string, leaf: Certificate, response: TlsResponse, nowMs: number, minDays: number): readonly Defect[] {
   const { chain, untrusted, wrongName, serverName } = response;
   const defects: Defect[] = [];
-  const ended =
-    untrusted === 'CERT_HAS_EXPIRED' ? (chain.find((one) => hasEnded(one, nowMs)) ?? own) : hasEnded(own, nowMs) ? own : undefined;
-  if (ended !== undefined)
+  const expired =
+    untrusted === 'CERT_HAS_EXPIRED' ? (chain.find((one) => hasExpired(one, nowMs)) ?? leaf) : hasExpired(leaf, nowMs) ? leaf : undefined;
+  if (expired !== undefined)
     defects.push({
       code: 'certificate-expired',
-      reason: `${who}: ${ofChain(ended, own)} ended on ${onDay(ended.validTo)}`,
-      certificate: ended,
+      reason: `${serverLabel}: ${describeCertificate(expired, leaf)} expired on ${dateOf(expired.validTo)}`,
+      certificate: expired,
     });
   if (wrongName !== undefined)
     defects.push({
       code: 'certificate-wrong-name',
-      reason: `${who} shows a certificate that is not for ${serverName} but for ${own.altNames.join(', ') || own.subject}`,
-      certificate: own,
+      reason: `${serverLabel} shows a certificate that is not for ${serverName} but for ${leaf.altNames.join(', ') || leaf.subject}`,
+      certificate: leaf,
     });
   if (untrusted !== undefined && untrusted !== 'CERT_HAS_EXPIRED')
     defects.push({
       code: 'certificate-untrusted',
-      reason: `${who} shows a certificate that is not trusted (${untrusted}), issued by ${own.issuer}`,
-      certificate: own,
+      reason: `${serverLabel} shows a certificate that is not trusted (${untrusted}), issued by ${leaf.issuer}`,
+      certificate: leaf,
       problem: untrusted,
     });
-  const next = firstToEnd(chain, nowMs);
+  const next = nextToExpire(chain, nowMs);
   if (next !== undefined && daysLeft(next, nowMs) < minDays)
     defects.push({
       code: 'certificate-expires-soon',
-      reason: `${who}: ${ofChain(next, own)} ends on ${onDay(next.validTo)}, in ${daysLeft(next, nowMs)} days; ${minDays} are wanted`,
+      reason: `${serverLabel}: ${describeCertificate(next, leaf)} expires on ${dateOf(next.validTo)}, in ${daysLeft(next, nowMs)} days; the minimum is ${minDays}`,
       certificate: next,
     });
   return defects;
@@ -72,23 +72,23 @@ const dataOf = (certificate: Certificate, nowMs: number) => ({
   daysLeft: daysLeft(certificate, nowMs),
 });
 
-/** Whether the certificate that was shown is good for whoever asks, at that moment and for the days that are wanted. */
+/** Judges whether a server's certificate is trusted, matches its name, and is valid at `nowMs` and for at least `minDays` more days. */
 export function judgeCertificate(
-  who: string,
+  serverLabel: string,
   response: TlsResponse,
   nowMs: number,
   minDays: number,
   evidence: readonly string[],
 ): TestResult<TlsKind> {
-  const [own] = response.chain;
-  if (own === undefined || response.chain.some(({ validTo }) => Number.isNaN(Date.parse(validTo))))
-    return unknown('inconclusive', `${who} shows no certificate that can be read`, evidence, { because: 'no-certificate' });
-  const defects = defectsOf(who, own, response, nowMs, minDays);
+  const [leaf] = response.chain;
+  if (leaf === undefined || response.chain.some(({ validTo }) => Number.isNaN(Date.parse(validTo))))
+    return unknown('inconclusive', `${serverLabel} shows no certificate that can be read`, evidence, { because: 'no-certificate' });
+  const defects = defectsOf(serverLabel, leaf, response, nowMs, minDays);
   const [first] = defects;
   const { protocol } = response;
   if (first === undefined) {
-    const next = firstToEnd(response.chain, nowMs) ?? own;
-    const reason = `${who} shows a certificate that is trusted, for ${response.serverName}, and holds for ${daysLeft(next, nowMs)} days still`;
+    const next = nextToExpire(response.chain, nowMs) ?? leaf;
+    const reason = `${serverLabel} has a trusted certificate for ${response.serverName} that is valid for ${daysLeft(next, nowMs)} more days`;
     return pass(reason, evidence, { ...dataOf(next, nowMs), protocol, ...(response.asksForCertificate && { asksForCertificate: true }) });
   }
   const { code, reason, certificate, problem } = first;

@@ -10,7 +10,7 @@ import { destinationName } from '../../model/key.js';
 import type { Certificate, TlsResponse } from '../../model/observation.js';
 import { tls } from './check.js';
 
-/** A lab on 2026-12-24 whose nodes have TLS. The certificates of A and B are good, that of C ends soon. */
+/** A lab on 2026-12-24 whose nodes use TLS. The certificates of A and B are valid, and that of C expires soon. */
 const record = 'node-certificate-expires-soon@aisbf-3';
 const [A, B, C] = ['lokiguha', 'guwebalo', 'xilokimu'];
 const ended = '2026-12-22T12:00:00.000Z';
@@ -41,7 +41,7 @@ const handshakeWith =
 
 const good = stored(record).observations.find((one) => handshakeWith(A)(one.question, one));
 
-/** The handshake with that place differs so from the recorded one of A, which places get that the record lacks. */
+/** Overrides fields of the handshake with a destination. Destinations that the record lacks get a copy of A's handshake. */
 const shows =
   (place: string, change: Partial<TlsResponse>): Edit =>
   (one) => {
@@ -52,7 +52,7 @@ const shows =
 
 const reds: readonly Red[] = [
   {
-    fault: "a node's certificate has ended",
+    fault: "a node's certificate has expired",
     cell: `${B}/-/-/-/-`,
     code: 'certificate-expired',
     data: { daysLeft: -2, validTo: ended, subject: `CN=${B}`, also: [] },
@@ -61,7 +61,7 @@ const reds: readonly Red[] = [
     edits: [shows(B, { chain: [certificate(B, ended)], untrusted: 'CERT_HAS_EXPIRED' })],
   },
   {
-    fault: 'the certificate that vouches for it has ended',
+    fault: 'an intermediate certificate has expired',
     cell: `${B}/-/-/-/-`,
     code: 'certificate-expired',
     data: { subject: 'CN=Middle' },
@@ -69,7 +69,7 @@ const reds: readonly Red[] = [
     edits: [shows(B, { chain: [certificate(B, far), certificate('Middle', ended)], untrusted: 'CERT_HAS_EXPIRED' })],
   },
   {
-    fault: "the balancer's ends in five days",
+    fault: "the balancer's certificate expires in 5 days",
     cell: '-/-/-/balancer/-',
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, minDays: 14 },
@@ -78,21 +78,21 @@ const reds: readonly Red[] = [
     edits: [shows('balancer', { chain: [certificate('balancer', soon)] })],
   },
   {
-    fault: 'an authority above it ends in five days',
+    fault: 'an issuing certificate expires in 5 days',
     cell: `${A}/-/-/-/-`,
     code: 'certificate-expires-soon',
     data: { daysLeft: 5, subject: 'CN=Middle' },
     edits: [shows(A, { chain: [certificate(A, far), certificate('Middle', soon)] })],
   },
   {
-    fault: 'a certificate for another name that also ends soon',
+    fault: 'a certificate for another name that also expires soon',
     cell: `${C}/-/-/-/-`,
     code: 'certificate-wrong-name',
     data: { also: ['certificate-expires-soon'] },
     edits: [shows(C, { wrongName: `Host: ${C}. is not in the cert` })],
   },
   {
-    fault: 'a neighbour shows a certificate of nobody known',
+    fault: 'a neighbour has a certificate from an unknown issuer',
     cell: `-/-/-/-/${neighbour}`,
     code: 'certificate-untrusted',
     data: { problem: 'DEPTH_ZERO_SELF_SIGNED_CERT', issuer: 'CN=aisbf-check lab authority' },
@@ -101,7 +101,7 @@ const reds: readonly Red[] = [
     edits: [shows(`neighbour:${neighbour}`, { untrusted: 'DEPTH_ZERO_SELF_SIGNED_CERT' })],
   },
   {
-    fault: 'a node offers something behind a certificate that nobody accepts',
+    fault: "a node's TLS version is not compared because its certificate is invalid",
     cell: `${B}/-/-/-/offer`,
     status: 'unknown',
     code: 'inconclusive',
@@ -142,7 +142,7 @@ const reds: readonly Red[] = [
   },
   ...[
     { fault: 'no certificate is shown', chain: [] },
-    { fault: 'its dates are none', chain: [certificate(B, 'tomorrow')] },
+    { fault: 'a certificate has invalid dates', chain: [certificate(B, 'tomorrow')] },
   ].map(
     ({ fault, chain }): Red => ({
       fault,
@@ -160,13 +160,13 @@ goesRed(
   reds.map((red) => ({ ...red, record })),
 );
 
-test('one that has ended and is not needed for trust is no fault', () => {
+test('ignores an expired certificate that the chain does not need', () => {
   const edits = [shows(A, { chain: [certificate(A, far), certificate('Old Root', ended)] })];
   const { results } = rerun({ record: stored(record), checks: [tls], edits });
   expect(results.get(`tls/${A}/-/-/-/-`)).toMatchObject({ status: 'pass', data: { subject: `CN=${A}` } });
 });
 
-test('without an https address it has no subject', () => {
+test('does not apply without an https address', () => {
   const plain = context({ entry: { url: 'http://b' }, nodes: [{ id: 'n1', url: 'http://n1' }], neighbours: [] });
   expect(tls.notApplicable(plain)).toMatch(/no https address/);
 });

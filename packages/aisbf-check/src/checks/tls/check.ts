@@ -12,27 +12,28 @@ import { judgeOffer } from './offer.js';
 import { fieldsOf, httpsNodes, httpsPlaces, placeOf } from './places.js';
 
 const CHECK = 'tls';
-/** The part that compares a node with the others; a neighbour's part is its name. */
+/** The `part` of the test cases that compare a node's TLS version with the other nodes. A neighbour's test case has its name as `part`. */
 const OFFER = 'offer';
 
 const isOffer = ({ node, part }: TestCase): boolean => node !== undefined && part === OFFER;
 
-/** Comparing takes two nodes, and one of them that is probed over https. */
+/** Returns the comparing test cases. They need at least 2 nodes, and at least 1 that is probed over https. */
 function offerCases({ cluster }: CheckContext): readonly TestCase[] {
   const nodes = probedNodes(cluster);
   if (nodes.length < 2 || httpsNodes(cluster).length === 0) return [];
   return nodes.map(({ id }) => ({ check: CHECK, node: id, part: OFFER }));
 }
 
-function* judgePlace({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
+function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
   const to = placeOf(testCase);
   const request = tlsRequest(to);
   const { answer: response, observation } = yield* handshake(request);
-  const who = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
-  // By the clock of the moment at which it was shown: a record judged later says the same.
-  return judgeCertificate(who, response, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
+  const serverLabel = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
+  // The time of the handshake is used, so that a stored record gives the same result later.
+  return judgeCertificate(serverLabel, response, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
 }
 
+/** Checks the certificate of every https address in the cluster file, and that all nodes offer the same TLS version. */
 export const tls: Check<TlsKind> = defineCheck({
   id: CHECK,
   title: 'every https address has a trusted certificate for its name that does not expire soon',
@@ -44,5 +45,5 @@ export const tls: Check<TlsKind> = defineCheck({
   cells: (ctx) => [...httpsPlaces(ctx).map((to) => ({ check: CHECK, ...fieldsOf(to) })), ...offerCases(ctx)],
   sharesCost: (testCase) => (isOffer(testCase) ? OFFER : undefined),
   worstCase: (testCase, ctx) => ({ requests: isOffer(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
-  judge: (testCase, ctx) => (isOffer(testCase) ? judgeOffer(ctx, testCase.node ?? '') : judgePlace(ctx, testCase)),
+  judge: (testCase, ctx) => (isOffer(testCase) ? judgeOffer(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
 });

@@ -9,12 +9,12 @@ export interface Handshake {
   readonly observation: Observation;
 }
 
-/** Shakes hands with a place, and gives what it showed. Ends the test case where there was no handshake. */
+/** Performs a TLS handshake and returns what the server presented. Ends the test case if the handshake did not take place. */
 export function* handshake(request: TlsRequest): Judging<Handshake> {
   const observation = yield* observe(request);
   const { outcome } = observation;
-  const unanswered = withoutResponse(request, outcome);
-  if (unanswered !== undefined) end(unanswered);
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) end(noResponse);
   if (outcome.kind === 'answered' && outcome.answer.kind === 'tls') return { answer: outcome.answer, observation };
   const reason = `${request.key} did not end in a handshake`;
   return end(unknown('inconclusive', reason, [request.key], { because: 'foreign-answer' }));

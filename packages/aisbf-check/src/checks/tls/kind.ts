@@ -1,30 +1,30 @@
 /** What is wrong with a certificate. */
 export type CertificateDefect = 'certificate-expired' | 'certificate-wrong-name' | 'certificate-untrusted' | 'certificate-expires-soon';
 
-/** What `tls` says of a place, and of what a node offers beside the others. */
+/** The result codes and data of the check `tls`. */
 export interface TlsKind {
   readonly code: CertificateDefect | 'tls-differs';
   readonly data: {
-    /** Of the certificate that is meant: the place's own, or one that vouches for it. */
+    /** These 4 fields describe the reported certificate: the server's own, or one that issued it. */
     readonly subject: string;
     readonly issuer: string;
     readonly validTo: string;
     readonly fingerprint: string;
-    /** Negative: it ended so many days ago. */
+    /** The days until the certificate expires. Negative if it has expired. */
     readonly daysLeft: number;
-    /** The version of TLS that was agreed on. */
+    /** The negotiated TLS version. */
     readonly protocol: string;
     /** The server asked for a client certificate. */
     readonly asksForCertificate: boolean;
-    /** So many days must be left. */
+    /** The minimum number of days that must be left. */
     readonly minDays: number;
-    /** What else is wrong. */
+    /** The defects other than the one in `code`. */
     readonly also: readonly CertificateDefect[];
-    /** OpenSSL's name for why it is not trusted. */
+    /** OpenSSL's error code for an untrusted certificate. */
     readonly problem: string;
-    /** What the node offers: a version of TLS, or none. */
+    /** The TLS version that the node offers, or "no TLS". */
     readonly value: string;
-    /** What most nodes offer; null where there is no majority. */
+    /** The TLS version that most nodes offer. Null if there is no majority (`tie`). */
     readonly majority: string | null;
     readonly tie: boolean;
     readonly groups: readonly { readonly value: string; readonly nodes: readonly string[] }[];

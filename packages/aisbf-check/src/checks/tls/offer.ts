@@ -13,8 +13,8 @@ import { httpsNodes } from './places.js';
 const PLAIN = 'no TLS';
 
 /**
- * What a node offers to whoever connects: a version of TLS, or none. Ends the test case where nobody can have it: a client hangs up on a bad
- * certificate before the version matters.
+ * Returns the TLS version that a node offers, or "no TLS". Ends the test case if its certificate is invalid, because a client then disconnects
+ * before the version matters.
  */
 function* offerOf(ctx: CheckContext, node: string): Judging<string> {
   if (!httpsNodes(ctx.cluster).includes(node)) return PLAIN;
@@ -26,15 +26,15 @@ function* offerOf(ctx: CheckContext, node: string): Judging<string> {
 
 type Group = TlsKind['data']['groups'][number];
 
-/** Nodes by what they offer, the largest group first. */
+/** Groups the nodes by TLS version, largest group first. */
 const allOffers = shared(
   () => '',
   function* (ctx, _: undefined): Judging<readonly Group[]> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
     const offers = yield* together(nodes.map((node) => attempt(offerOf(ctx, node))));
     const byValue = new Map<string, string[]>();
-    for (const [at, node] of nodes.entries()) {
-      const offer = offers[at];
+    for (const [index, node] of nodes.entries()) {
+      const offer = offers[index];
       if (offer?.kind !== 'value') continue;
       const group = byValue.get(offer.value) ?? [];
       group.push(node);
@@ -44,13 +44,16 @@ const allOffers = shared(
   },
 );
 
-/** Whether a node offers what most nodes do: a client that the balancer sends to another node must find the same. */
+/** Judges whether a node offers the same TLS version as most nodes, so that a client can connect to whichever node the balancer picks. */
 export function* judgeOffer(ctx: CheckContext, node: string): Judging<TestResult<TlsKind>> {
   const groups = yield* allOffers(ctx, undefined);
   const value = yield* offerOf(ctx, node);
   const evidence = httpsNodes(ctx.cluster).map((id) => tlsRequest(toNode(id)).key);
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  if (count < 2) return unknown('inconclusive', `only ${node} shows what it offers`, evidence, { because: 'nobody-to-compare-with' });
+  if (count < 2)
+    return unknown('inconclusive', `only the TLS version of ${node} is known, so there is nothing to compare`, evidence, {
+      because: 'nobody-to-compare-with',
+    });
   const [largest] = groups;
   if (largest === undefined || groups.length === 1) return pass(`${count} nodes offer ${value}`, evidence, { value });
   const tie = largest.nodes.length * 2 <= count;

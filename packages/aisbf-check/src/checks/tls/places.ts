@@ -8,14 +8,14 @@ import { toNode } from '../probes/http.js';
 
 const isHttps = ({ url }: { readonly url: string }): boolean => new URL(url).protocol === 'https:';
 
-/** Nodes that are probed over https, as the cluster file has them. */
+/** Returns the ids of the nodes whose URL in the cluster file is https. */
 export const httpsNodes = oncePer((cluster: Cluster): readonly string[] =>
   probedNodes(cluster)
     .filter(isHttps)
     .map(({ id }) => id),
 );
 
-/** Every place of the cluster file that is probed over https: nodes, the balancer, neighbours. */
+/** Returns every https destination of the cluster file: nodes, the balancer, and neighbours (other environments). */
 export const httpsPlaces = oncePer(({ cluster }: CheckContext): readonly Destination[] => [
   ...httpsNodes(cluster).map(toNode),
   ...(cluster.entry !== undefined && isHttps(cluster.entry) ? [{ kind: 'balancer' } as const] : []),
@@ -24,13 +24,13 @@ export const httpsPlaces = oncePer(({ cluster }: CheckContext): readonly Destina
     .map(({ name }): Destination => ({ kind: 'neighbour', name })),
 ]);
 
-/** The fields by which a test case stands for a place. */
+/** Returns the fields that identify a destination in a test case. */
 export function fieldsOf(to: Destination): Partial<TestCase> {
   if (to.kind === 'node') return { node: to.id };
   return to.kind === 'balancer' ? { entry: 'balancer' } : { part: to.name };
 }
 
-/** The place that a test case stands for. */
+/** Returns the destination of a test case. It is the inverse of {@link fieldsOf}. */
 export function placeOf({ node, entry, part = '' }: TestCase): Destination {
   if (node !== undefined) return toNode(node);
   return entry === 'balancer' ? { kind: 'balancer' } : { kind: 'neighbour', name: part };

@@ -15,60 +15,66 @@ import type { AgreementKind } from './kind.js';
 import { rowsLike } from './rows.js';
 import { type ItemOnNode, itemValue } from './value.js';
 
-/** Whether a node has what the item's statement finds in the database. */
-function* judgeRows(ctx: CheckContext, { item: { sql, id }, params = [] }: AgreementItem, own: Own): Judging<TestResult<AgreementKind>> {
+/** Compares a node's value with the rows that the item's SQL statement returns. */
+function* judgeRows(
+  ctx: CheckContext,
+  { item: { sql, id }, params = [] }: AgreementItem,
+  nodeValue: Own,
+): Judging<TestResult<AgreementKind>> {
   if (ctx.cluster.mysql === undefined || sql === undefined)
     return undeclared('mysql', `${id} is compared with rows, and no MySQL is declared`);
   const request = sqlRequest({ title: `rows of ${id}`, sql, params });
   const { outcome } = yield* observe(request);
-  const unanswered = withoutResponse(request, outcome);
-  if (unanswered !== undefined) return unanswered;
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query has no rows to compare with', [request.key], { item: id, because: 'foreign-answer' });
-  const { value, rows } = rowsLike(own.value, outcome.answer.rows);
-  return judgeAgainst({ ...own, value, evidence: [...own.evidence, request.key] }, rows, 'its rows in the database');
+  const { value, rows } = rowsLike(nodeValue.value, outcome.answer.rows);
+  return judgeAgainst({ ...nodeValue, value, evidence: [...nodeValue.evidence, request.key] }, rows, 'its rows in the database');
 }
 
 export interface AgreementOptions {
   readonly id: string;
   readonly title: string;
+  /** Returns the items to compare. An item is a GET request and the part of its response that matters. */
   readonly items: (ctx: CheckContext) => readonly AgreementItem[];
+  /** The reason why the check does not apply if there are no items. */
   readonly none: string;
-  /** True: test cases carry the identity that reads. */
+  /** If true, each test case includes the identity that sends the request. */
   readonly namesReader?: boolean;
 }
 
-/** A check that reads items of every node, projects them and compares: with each other, with a value, or with rows of the database. */
+/** Builds a check that reads items from every node and compares them: between nodes, with a declared value, or with database rows. */
 export function agreementCheck({ id, title, items, none, namesReader = false }: AgreementOptions): Check<AgreementKind> {
-  /* With one node there is nobody to agree with; declared values and rows can still be compared. */
-  const applicable = oncePer((ctx: CheckContext) =>
+  // A single node cannot be compared with other nodes, but it can be compared with declared values and rows.
+  const applicableItems = oncePer((ctx: CheckContext) =>
     items(ctx).filter(({ item }) => item.expect !== 'agree' || probedNodes(ctx.cluster).length > 1),
   );
-  const byId = oncePer((ctx: CheckContext) => new Map(applicable(ctx).map((subject) => [subject.item.id, subject])));
+  const itemsById = oncePer((ctx: CheckContext) => new Map(applicableItems(ctx).map((subject) => [subject.item.id, subject])));
 
   const valueOn = shared(({ node, subject }: ItemOnNode) => `${node}\n${subject.item.id}`, itemValue);
   const comparison = shared(
     ({ item }: AgreementItem) => item.id,
     function* (ctx, subject) {
-      const read = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
+      const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
         return { node, read: yield* attempt(valueOn(ctx, { node, subject })) };
       });
-      return yield* comparisonOf(ctx, yield* together(read));
+      return yield* comparisonOf(ctx, yield* together(reads));
     },
   );
 
   function* judgeItem({ node = '', part = '' }: TestCase, ctx: CheckContext): Judging<TestResult<AgreementKind>> {
-    const subject = byId(ctx).get(part);
+    const subject = itemsById(ctx).get(part);
     if (subject === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = subject;
     const read = yield* attempt(valueOn(ctx, { node, subject }));
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
-    const own: Own = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
-    if (own.value === null && item.expect !== 'equal')
-      return fail('empty', `${node} has nothing to compare for ${item.id}`, own.evidence, { item: item.id });
-    if (item.expect === 'equal') return judgeAgainst(own, toJson(item.value), 'declared');
-    if (item.expect === 'rows') return yield* judgeRows(ctx, subject, own);
-    return judgeAgree(own, yield* comparison(ctx, subject));
+    const nodeValue: Own = { item: item.id, node, value: read.value.value, evidence: read.value.evidence };
+    if (nodeValue.value === null && item.expect !== 'equal')
+      return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
+    if (item.expect === 'equal') return judgeAgainst(nodeValue, toJson(item.value), 'declared');
+    if (item.expect === 'rows') return yield* judgeRows(ctx, subject, nodeValue);
+    return judgeAgree(nodeValue, yield* comparison(ctx, subject));
   }
 
   return defineCheck({
@@ -80,12 +86,12 @@ export function agreementCheck({ id, title, items, none, namesReader = false }: 
     notApplicable(ctx) {
       if (items(ctx).length === 0) return none;
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-      return applicable(ctx).length === 0 ? 'agreement needs two nodes, and only one is probed' : undefined;
+      return applicableItems(ctx).length === 0 ? 'agreement needs two nodes, and only one is probed' : undefined;
     },
     needs: () => [[]],
     cells: (ctx) =>
       probedNodes(ctx.cluster).flatMap((node) =>
-        applicable(ctx).map(({ item, reader }) => ({
+        applicableItems(ctx).map(({ item, reader }) => ({
           check: id,
           node: node.id,
           ...(namesReader && reader.kind === 'identity' ? { identity: reader.id } : {}),

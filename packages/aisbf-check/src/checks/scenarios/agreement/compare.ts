@@ -11,13 +11,13 @@ import type { AgreementKind } from './kind.js';
 import { containsAll, structuralDiff } from './structural-diff.js';
 
 /**
- * Nodes by the process that responds for them, as far as `separate-processes` has shown it in the same run: of nodes that are one process the
- * first in the file stands for all. A node that is not in it stands for itself.
+ * Maps nodes that are one process to the first of them in the cluster file. It uses only what the check `separate-processes` has found in
+ * this run. Nodes that are not in the map count as separate processes.
  */
-const processes = shared(
+const processByNode = shared(
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
-    const states = yield* withoutSending(ctx, (look) => separations(look, undefined));
+    const states = yield* withoutSending(ctx, (readOnlyCtx) => separations(readOnlyCtx, undefined));
     return new Map([...states].flatMap(([node, state]) => (state.kind === 'one-process' ? [[node, state.nodes[0] ?? node] as const] : [])));
   },
 );
@@ -25,38 +25,38 @@ const processes = shared(
 interface Group {
   readonly value: Json;
   readonly nodes: readonly string[];
-  /** How many processes say it: nodes that were shown to be one count once. */
+  /** The number of processes that return this value. Nodes that are known to be one process count once. */
   readonly processes: number;
 }
 
 /** The values that all nodes return for one item. Computed once for all test cases of the item. */
 export interface Comparison {
-  /** How many nodes were asked, how many of them gave a value, and how many processes these are. */
+  /** The number of nodes that were probed, of nodes that returned a value, and of processes behind the latter. */
   readonly asked: number;
   readonly answered: number;
   readonly processes: number;
-  /** Nodes by what they say, largest group first. */
+  /** The nodes grouped by value, largest group first. */
   readonly groups: readonly Group[];
   readonly groupOf: ReadonlyMap<string, Group>;
 }
 
 const MAX_CHARS = 2000;
-/** A value for the record: whole where it is short, else its beginning. */
-const kept = (value: Json): Json => {
+/** Truncates a long value before it is stored in the run record. */
+const truncated = (value: Json): Json => {
   const text = stringify(value);
   return text.length <= MAX_CHARS ? value : `${text.slice(0, MAX_CHARS)}…`;
 };
 
-/** What came of reading an item of a node. */
+/** The outcome of reading an item from a node. */
 export interface NodeValue {
   readonly node: string;
   readonly read: Attempt<Reading<Json>>;
 }
 
-/** Compares what nodes gave. */
+/** Compares the values of the nodes, and ignores nodes that returned none. */
 export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
   const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
-  return compareValues(values, reads.length, yield* processes(ctx, undefined));
+  return compareValues(values, reads.length, yield* processByNode(ctx, undefined));
 }
 
 /**
@@ -65,7 +65,7 @@ export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): J
  */
 export function compareValues(
   values: readonly { readonly node: string; readonly value: Json }[],
-  asked: number,
+  probedCount: number,
   processOf: ReadonlyMap<string, string> = new Map(),
 ): Comparison {
   const byText = new Map<string, { readonly value: Json; readonly nodes: string[] }>();
@@ -79,7 +79,7 @@ export function compareValues(
     .map((group): Group => ({ ...group, processes: new Set(group.nodes.map((node) => processOf.get(node) ?? node)).size }))
     .toSorted((a, b) => b.processes - a.processes);
   return {
-    asked,
+    asked: probedCount,
     answered: groups.reduce((sum, { nodes }) => sum + nodes.length, 0),
     processes: groups.reduce((sum, group) => sum + group.processes, 0),
     groups,
@@ -93,7 +93,7 @@ export interface Own extends Reading<Json> {
   readonly node: string;
 }
 
-/** Whether a node has what most nodes have. */
+/** Passes if a node has the same value as the majority of the nodes. */
 export function judgeAgree({ item, node, value, evidence }: Own, comparison: Comparison): TestResult<AgreementKind> {
   const { asked: sent, answered, groups } = comparison;
   if (answered > 1 && comparison.processes === 1) {
@@ -108,27 +108,27 @@ export function judgeAgree({ item, node, value, evidence }: Own, comparison: Com
   if (groups.length === 1 || largest === undefined)
     return pass(`${answered} of ${sent} nodes respond and agree on ${item}`, evidence, { item });
   if (largest.processes * 2 <= comparison.processes) {
-    const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: kept(group.value) })) };
+    const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
     return fail('differs-no-majority', `the nodes differ on ${item}, and no value has a majority`, evidence, data);
   }
-  const own = comparison.groupOf.get(node);
-  if (own === largest) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largest.nodes });
+  const nodeGroup = comparison.groupOf.get(node);
+  if (nodeGroup === largest) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largest.nodes });
   const diff = structuralDiff(largest.value, value);
   const data = {
     item,
-    value: kept(value),
+    value: truncated(value),
     majorityNodes: largest.nodes,
-    nodes: own?.nodes ?? [node],
+    nodes: nodeGroup?.nodes ?? [node],
     diff,
     hasOnlyMore: containsAll(value, largest.value),
   };
   return fail('differs', `${node} differs from ${largest.nodes.join(', ')} on ${item}: ${diff.join('; ')}`, evidence, data);
 }
 
-/** Whether a node has what was declared, or what else is named by `what`. */
-export function judgeAgainst({ item, node, value, evidence }: Own, declared: Json, what: string): TestResult<AgreementKind> {
-  if (stringify(value) === stringify(declared)) return pass(`${node} has ${item} as ${what}`, evidence, { item });
+/** Passes if a node has the expected value. `source` says in the reason where that value comes from, such as "declared". */
+export function judgeAgainst({ item, node, value, evidence }: Own, declared: Json, source: string): TestResult<AgreementKind> {
+  if (stringify(value) === stringify(declared)) return pass(`${node} has ${item} as ${source}`, evidence, { item });
   const diff = structuralDiff(declared, value);
-  const data = { item, value: kept(value), declared: kept(declared), diff };
-  return fail('not-as-declared', `${node} has ${item} different from ${what}: ${diff.join('; ')}`, evidence, data);
+  const data = { item, value: truncated(value), declared: truncated(declared), diff };
+  return fail('not-as-declared', `${node} has ${item} different from ${source}: ${diff.join('; ')}`, evidence, data);
 }

@@ -2,10 +2,10 @@ import type { ConsistencyItem } from '../../../cluster-file/cluster.js';
 import type { Contract, EndpointId } from '../../../contracts/contract.js';
 import type { SqlValue } from '../../../model/probe-request.js';
 
-/** Who reads an item: `global` is the first global identity that the very node accepts. */
+/** The credentials with which an item is read. `global` means the first global identity that the probed node accepts. */
 export type Reader = { readonly kind: 'nobody' } | { readonly kind: 'global' } | { readonly kind: 'identity'; readonly id: string };
 
-/** A consistency item with who reads it and, for the built-in ones, the endpoint whose schema the answer has to meet. */
+/** Something to compare between nodes. Built-in items also name the endpoint whose schema the response must match. */
 export interface AgreementItem {
   readonly item: ConsistencyItem;
   readonly reader: Reader;
@@ -14,15 +14,15 @@ export interface AgreementItem {
   readonly params?: readonly SqlValue[];
 }
 
-/* Order in the files is free, and so is the order among equal weights: members are sorted by what they are. */
-const MEMBERS =
+/** Sorts the members of a rotation, because their order in the configuration files does not matter. */
+const SORTED_MEMBERS =
   "sort_by([1].models[*].{provider: provider_id, model: name, weight: weight}, &join('/', [provider, model, to_string(weight)]))";
 
-/* Ids, `created` and fetch times of single answers are legitimate differences: only what a client can ask for is kept. */
+/** Response ids, `created` and fetch times may differ between nodes, so each projection keeps only what clients depend on. */
 const BUILT_IN: readonly { readonly id: string; readonly endpoint: EndpointId; readonly project: string }[] = [
   { id: 'root', endpoint: 'root', project: '{providers: sort(providers), rotations: sort(rotations), autoselect: sort(autoselect)}' },
   { id: 'providers', endpoint: 'providers', project: 'providers' },
-  { id: 'rotations', endpoint: 'rotations', project: `from_items(items(@)[*].[[0], ${MEMBERS}])` },
+  { id: 'rotations', endpoint: 'rotations', project: `from_items(items(@)[*].[[0], ${SORTED_MEMBERS}])` },
   {
     id: 'autoselects',
     endpoint: 'autoselects',
@@ -32,7 +32,7 @@ const BUILT_IN: readonly { readonly id: string; readonly endpoint: EndpointId; r
   { id: 'version', endpoint: 'version', project: 'version' },
 ];
 
-/** What `same-inventory` compares, written in the cluster file's own language. */
+/** Returns the items that the check `same-inventory` compares, in the format of the cluster file's `consistency` items. */
 export function builtInItems(contract: Contract): readonly AgreementItem[] {
   return BUILT_IN.map(({ id, endpoint, project }) => {
     const { method, path, auth } = contract.endpoints[endpoint];
@@ -41,6 +41,6 @@ export function builtInItems(contract: Contract): readonly AgreementItem[] {
   });
 }
 
-/** The cluster file's own items. */
+/** Converts the `consistency` items of the cluster file. */
 export const declaredItems = (items: readonly ConsistencyItem[]): readonly AgreementItem[] =>
   items.map((item) => ({ item, reader: item.as === undefined ? { kind: 'nobody' } : { kind: 'identity', id: item.as } }));

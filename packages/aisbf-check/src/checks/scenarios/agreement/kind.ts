@@ -1,21 +1,21 @@
 import type { Json } from '../../../model/test-result.js';
 
-/** What a check says that compares one item of all nodes. */
+/** The result codes and data of checks that compare an item between nodes. */
 export interface AgreementKind {
   readonly code: 'differs' | 'differs-no-majority' | 'not-as-declared' | 'empty';
   readonly data: {
     readonly item: string;
-    /** What the node has, and what was declared (or is in the database): cut where it is long. */
+    /** The node's value, and the expected value from the cluster file or the database. Long values are truncated. */
     readonly value: Json;
     readonly declared: Json;
-    /** What the node has otherwise: `-` missing, `+` added, `~` changed. */
+    /** The differences: `-` missing, `+` added, `~` changed. */
     readonly diff: readonly string[];
     /** True if the node has all that the majority has, so it differs by additions only. */
     readonly hasOnlyMore: boolean;
-    /** Nodes that have the same as this one. */
+    /** The nodes that have the same value as this node. */
     readonly nodes: readonly string[];
     readonly majorityNodes: readonly string[];
-    /** Where no value has a majority: nodes by what they have. */
+    /** The nodes grouped by value. Set if no value has a majority. */
     readonly groups: readonly { readonly nodes: readonly string[]; readonly value: Json }[];
   };
 }

@@ -13,8 +13,8 @@ import { asIdentity, asNobody, getRequest, toNode } from '../../probes/http.js';
 import { bodyOf, type Reading, readerOf } from '../endpoint.js';
 import type { AgreementItem } from './items.js';
 
-/** What the item keeps of a response. Ends the test case where its projection cannot be applied. */
-function projected(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
+/** Applies the item's projection (a JMESPath expression) to a response. Ends the test case if that fails. */
+function applyProjection(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
   if (item.project === undefined) return toJson(json);
   const projection = applyExpression(item.project, json);
   if ('value' in projection) return projection.value;
@@ -29,7 +29,7 @@ function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'provid
   return identity === undefined ? end(needMissing('an identity', `${reader.id} is not declared`)) : asIdentity(identity.id);
 }
 
-/** The path of `GET /path`, with `{username}` filled from the identity that reads. */
+/** Returns the path of an item's `GET /path`, with `{username}` replaced by the name of the reading identity. */
 const pathOf = oncePer((ctx: CheckContext) =>
   oncePer(({ item, reader }: AgreementItem): string => {
     const username = reader.kind === 'identity' ? identityOf(ctx.cluster, reader.id)?.username : undefined;
@@ -37,27 +37,27 @@ const pathOf = oncePer((ctx: CheckContext) =>
   }),
 );
 
-/** An item, read of one node. */
+/** An item and the node from which to read it. */
 export interface ItemOnNode {
   readonly node: string;
   readonly subject: AgreementItem;
 }
 
-/** A node's version, or the declared release where the node may be a build of it: `0.99.92.post1`, or one that is too old to tell. */
-function* versionIn(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
+/** Returns a node's version. Returns the declared release if the node may be a build of it: `0.99.92.post1`, or too old to report a version. */
+function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
   if (lacksVersion((yield* answered(request)).view))
     return { value: isBefore(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
   const { value, evidence } = yield* bodyOf(ctx, request, 'version');
-  const version = projected(value, item, evidence);
+  const version = applyProjection(value, item, evidence);
   return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
 }
 
-/** The canonical value of an item on one node. Ends the test case where the node does not give it. */
+/** Reads an item from one node and returns the value to compare. Ends the test case if the node does not return it. */
 export function* itemValue(ctx: CheckContext, { node, subject }: ItemOnNode): Judging<Reading<Json>> {
   const bearer = yield* bearerOf(ctx, node, subject);
   const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(subject) });
-  if (subject.endpoint === 'version') return yield* versionIn(ctx, request, subject);
+  if (subject.endpoint === 'version') return yield* readVersion(ctx, request, subject);
   const { value, evidence } = yield* bodyOf(ctx, request, subject.endpoint);
-  return { value: projected(value, subject.item, evidence), evidence };
+  return { value: applyProjection(value, subject.item, evidence), evidence };
 }
