@@ -5,27 +5,27 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
 /**
- * The responses so far, by the key of their probe.
- * @deprecated `judge` of a check is given what it yields: `const { http } = yield* answered(probe)`.
+ * The responses received so far, by the key of their probe.
+ * @deprecated Yield each probe in `*judge` to get its response: `const { http } = yield* answered(probe)`.
  */
 export interface Seen extends Pick<Responses, 'get' | 'all'> {
-  /** True: no response comes in while this object is looked at. */
+  /** If true, this object is a snapshot: no response is added while a check reads it. */
   readonly still?: true;
 }
 
 /**
- * A check in the form that came before `*judge`: it lists its probes after each round, and judges at the end.
+ * A check in the legacy form, which came before generator checks. It lists its probes in `asks`, and evaluates all responses at the end.
  * @deprecated Yield the probes in `*judge(cell, ctx)` instead.
  */
 export interface EarlierCheck extends Omit<Check, 'judge' | 'kind' | 'isChatOfEach'> {
-  /** What to probe next; called again after each round, until nothing in it is new. */
+  /** Returns the probes to send. It is called again after each round of responses, until it returns no new probe. */
   asks(testCase: TestCase, ctx: CheckContext, seen: Seen): readonly ProbeRequest[];
   judge(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult;
-  /** What the result depended on beyond the cell's own fields. */
+  /** Returns what the result depended on besides the test case's own fields, such as the provider. */
   factors?(testCase: TestCase, ctx: CheckContext, seen: Seen): Factors;
 }
 
-const isGenerator = (work: unknown): boolean => Object.prototype.toString.call(work) === '[object GeneratorFunction]';
+const isGenerator = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object GeneratorFunction]';
 
-/** Whether a check has the earlier form. One that yields its probes has today's, whatever else is in it. */
+/** Whether a check has the legacy form. A check whose `judge` is a generator has the current form, even if it also has `asks`. */
 export const isEarlier = (check: Check | EarlierCheck): check is EarlierCheck => 'asks' in check && !isGenerator(check.judge);

@@ -37,7 +37,7 @@ const base = {
 } satisfies EarlierCheck;
 
 const ctx = contextOf();
-/** The healthy lab with nothing sent beforehand: these tests count what a check has seen. */
+/** This healthy cluster has no earlier probes, because these tests count the responses that a check has seen. */
 const record = { ...healthy(), observations: healthy().observations.map((one) => ({ ...one, round: one.round + 1 })) };
 const run = (checks: readonly Check[], edits: readonly Edit[] = []) => rerun({ record, checks, edits });
 const down = (node: string): readonly Edit[] => [instead(http({ node }), unanswered('refused'))];
@@ -45,12 +45,12 @@ const testCase = { check: 'own', node: 'aisbf-1' };
 const codes = (check: EarlierCheck, edits: readonly Edit[] = []) =>
   [...run([defineCheck(check)], edits).results.values()].map(({ status, code }) => `${status} ${code}`);
 
-describe('a check that lists its probes', () => {
+describe('a legacy check that lists its probes', () => {
   it('is probed and judged', () => {
     expect(codes(base, down('aisbf-2'))).toEqual(['pass ok', 'fail no-answer', 'pass ok']);
   });
 
-  it('lists again what depends on the responses before', () => {
+  it('can request probes that depend on earlier responses', () => {
     const paths: (string | undefined)[][] = [];
     const rounds = defineCheck({
       ...base,
@@ -66,7 +66,7 @@ describe('a check that lists its probes', () => {
     expect(paths.slice(0, 2)).toEqual([[], ['/', '/', '/']]);
   });
 
-  it('is called again when all probes of a phase came back, and may then want others', () => {
+  it('is called again after all probes of a phase have responses, and may then request others', () => {
     const chat = { ...page(ctx, 'aisbf-1', '/b'), key: 'a write', effect: 'mutates' as const };
     const reads = ['/', '/api/models'].map((path) => page(ctx, 'aisbf-1', path));
     const counts: number[] = [];
@@ -90,7 +90,7 @@ describe('a check that lists its probes', () => {
     expect(new Set(counts.slice(1))).toEqual(new Set([2]));
   });
 
-  it('judges what others probed, when all is over', () => {
+  it('can evaluate the probes of other checks at the end of the run', () => {
     const silent = defineCheck({
       ...base,
       id: 'silent',
@@ -101,7 +101,7 @@ describe('a check that lists its probes', () => {
     expect([...run([silent, defineCheck(base)]).results.values()][0]).toMatchObject({ status: 'pass' });
   });
 
-  it('finds nothing in a record in place of what was not sent', () => {
+  it('gets undefined for a probe that a stored record lacks', () => {
     const check = defineCheck({
       ...base,
       judge: (_testCase, _ctx, seen) =>
@@ -110,7 +110,7 @@ describe('a check that lists its probes', () => {
     expect(judged(check, testCase, ctx, { get: () => undefined, all: () => [] })).toMatchObject({ status: 'fail' });
   });
 
-  it('keeps its factors, and its result where they cannot be told', () => {
+  it('keeps its factors, and keeps its result if computing them throws', () => {
     const { seen } = run([defineCheck(base)]);
     const withFactors = defineCheck({ ...base, factors: () => ({ provider: 'alpha' }) });
     expect(judged(withFactors, testCase, ctx, seen)).toMatchObject({ status: 'pass', factors: { provider: 'alpha' } });
@@ -123,7 +123,7 @@ describe('a check that lists its probes', () => {
     expect(judged(broken, testCase, ctx, seen)).toMatchObject({ status: 'pass' });
   });
 
-  it('that cannot list them is named by the run, and its record is judged by what was sent', () => {
+  it('is reported by the run if asks throws, and its record is still evaluated from what was sent', () => {
     const broken = defineCheck({
       ...base,
       asks: () => {
@@ -147,7 +147,7 @@ describe('defineCheck', () => {
     expect(check.judge(testCase, ctx, seen)).toMatchObject({ status: 'pass', code: 'ok' });
   });
 
-  it('takes a check whose functions stand in a class', () => {
+  it('accepts a check whose methods are defined in a class', () => {
     class Own implements EarlierCheck {
       readonly id = 'own';
       readonly title = base.title;
@@ -167,7 +167,7 @@ describe('defineCheck', () => {
   });
 });
 
-it('assess takes a check that defineCheck never saw', () => {
+it('assess accepts a legacy check that was not passed to defineCheck', () => {
   const { seen } = run([defineCheck(base)]);
   const started = {
     type: 'run-started',
@@ -183,7 +183,7 @@ it('assess takes a check that defineCheck never saw', () => {
   expect(view.cells.map(({ verdict }) => verdict.status)).toEqual(['pass']);
 });
 
-describe('the state of what is read', () => {
+describe('the state of a read in a legacy check', () => {
   const { seen } = run([sameInventory]);
 
   it('is pending with the probes that are missing, then known with its evidence', () => {
@@ -196,7 +196,7 @@ describe('the state of what is read', () => {
     expect(readerOf(ctx, seen, 'aisbf-1', 'rotations')).toEqual({ kind: 'known', value: { kind: 'identity', id: 'ops' }, evidence: [] });
   });
 
-  it('is lost with the result that follows', () => {
+  it('is lost, with the result for the test case, if the read fails', () => {
     const state = nodeEndpoint(ctx, run([sameInventory], down('aisbf-1')).seen, 'aisbf-1', 'rotations');
     expect(state).toMatchObject({ kind: 'lost', verdict: { status: 'fail', code: 'no-answer' } });
   });

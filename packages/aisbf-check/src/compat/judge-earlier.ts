@@ -6,42 +6,45 @@ import type { TestResult } from '../model/test-result.js';
 import { phaseOf } from '../probe/scheduler/phase.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
-const NOTHING: Seen = { get: () => undefined, all: () => [], still: true };
+const NO_RESPONSES: Seen = { get: () => undefined, all: () => [], still: true };
 
-/** What a record lacks was never sent: such a check is to find nothing in its place. */
+/** Adapts the responses for a legacy check. A probe that a stored record lacks was never sent, so the check gets undefined for it. */
 const seenIn = (responses: Responses): Seen => ({
   get: (key) => (responses.lacks?.(key) === true ? undefined : responses.get(key)),
   all: () => responses.all(),
   still: true,
 });
 
-/** Sends the probes of the first phase among these and waits for all of them: they came back together, before the check was called again. */
-function* oneRound(probes: readonly ProbeRequest[]): Judging<Responses> {
+/**
+ * Sends the probes of the lowest phase, and waits for all their responses, because a legacy check expects a complete round before it is called again.
+ * Without probes, it waits until all other test cases have finished sending.
+ */
+function* sendRound(probes: readonly ProbeRequest[]): Judging<Responses> {
   if (probes.length === 0) return yield* afterAll();
   const phases = probes.map(phaseOf);
-  const first = Math.min(...phases);
-  let open = probes.filter((_, at) => phases[at] === first);
+  const lowestPhase = Math.min(...phases);
+  let pending = probes.filter((_, index) => phases[index] === lowestPhase);
   for (;;) {
-    const responses: Responses = yield open;
-    open = open.filter(({ key }) => responses.get(key) === undefined);
-    if (open.length === 0) return responses;
+    const responses: Responses = yield pending;
+    pending = pending.filter(({ key }) => responses.get(key) === undefined);
+    if (pending.length === 0) return responses;
   }
 }
 
 /**
- * A chat whose providers are unknown is withheld, and that then holds for every check that wants the same chat. So it waits until the others
- * are done: one that knows the providers may have sent it.
+ * Whether a probe is a chat with unknown providers. The runner would withhold it, also for every other check that needs the same chat. So it is
+ * deferred until the other checks are done, because one that knows the providers may send it.
  */
-const isLeftToOthers = ({ chat }: { readonly chat?: ChatHarm }): boolean => chat !== undefined && chat.providers === undefined;
+const mustBeDeferred = ({ chat }: { readonly chat?: ChatHarm }): boolean => chat !== undefined && chat.providers === undefined;
 
-interface Wanted {
+interface PendingProbes {
   readonly probes: readonly ProbeRequest[];
-  /** Why it could not say. With more responses it may go on. */
+  /** The error that `asks` threw. It may succeed later, when there are more responses. */
   readonly failure?: { readonly error: unknown };
 }
 
-/** The probes that it wants and that have no response. */
-function wantedBy(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, seen: Seen): Wanted {
+/** Returns the probes that the check requests and that have no response yet. */
+function pendingProbesOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, seen: Seen): PendingProbes {
   try {
     return { probes: check.asks(testCase, ctx, seen).filter(({ key }) => seen.get(key) === undefined) };
   } catch (error) {
@@ -55,27 +58,31 @@ function resultOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, se
     const factors = check.factors?.(testCase, ctx, seen);
     return factors === undefined ? result : { ...result, factors };
   } catch {
-    // They only group results: this one stands without them.
+    // Factors only group results in the diagnosis, so the result is valid without them.
     return result;
   }
 }
 
-/** Judges a test case of a check that lists its probes: round after round, until nothing in the list is new and nobody else sends any. */
+/**
+ * Runs a legacy check, which lists its probes in `asks`, as a generator check. It sends those probes round by round, until the check requests nothing
+ * new and all other test cases have finished sending. Then it calls the check's `judge`.
+ */
 export function* judgeEarlier(check: EarlierCheck, testCase: TestCase, ctx: CheckContext): Judging<TestResult> {
-  let seen = NOTHING;
-  let last: Responses | undefined;
+  let seen = NO_RESPONSES;
+  // This is set only right after a round that waited for all other test cases.
+  let finalResponses: Responses | undefined;
   for (;;) {
-    const { probes, failure } = wantedBy(check, testCase, ctx, seen);
-    if (probes.length === 0 && last !== undefined) {
-      // A run names the check that is at fault. Its record is judged by what was sent all the same.
-      if (failure !== undefined && last.lacks === undefined) throw failure.error;
+    const { probes, failure } = pendingProbesOf(check, testCase, ctx, seen);
+    if (probes.length === 0 && finalResponses !== undefined) {
+      // A live run throws, so that the faulty check is reported. A stored record (which has `lacks`) is still evaluated from what was sent.
+      if (failure !== undefined && finalResponses.lacks === undefined) throw failure.error;
       return resultOf(check, testCase, ctx, seen);
     }
-    const own = probes.filter((probe) => probe.kind !== 'http' || !isLeftToOthers(probe));
-    const next = own.length > 0 || last === undefined ? own : probes;
-    const responses = yield* oneRound(next);
+    const immediate = probes.filter((probe) => probe.kind !== 'http' || !mustBeDeferred(probe));
+    const next = immediate.length > 0 || finalResponses === undefined ? immediate : probes;
+    const responses = yield* sendRound(next);
     seen = seenIn(responses);
     if (next.some(({ key }) => responses.lacks?.(key) === true)) return resultOf(check, testCase, ctx, seen);
-    last = next.length === 0 ? responses : undefined;
+    finalResponses = next.length === 0 ? responses : undefined;
   }
 }

@@ -22,19 +22,21 @@ export type Expected = Lab['internals']['expected'][number];
 /** @deprecated Import it from `aisbf-check-lab`. */
 export type Proof = Awaited<ReturnType<Lab['internals']['startFaults'][number]['prove']>>;
 
-const NAME = 'aisbf-check-lab';
+const LAB_PACKAGE = 'aisbf-check-lab';
 
 const isLab = (module: unknown): module is LabPackage =>
   typeof module === 'object' && module !== null && 'defineFault' in module && 'startLab' in module;
 
-/** The lab's package: the one beside this package, or that of the project. @throws {NotInstalled} */
-function labFor(wantedBy: string): LabPackage {
-  const file = resolveFrom(NAME, [import.meta.url, pathToFileURL(join(process.cwd(), 'package.json')).href]);
-  if (file === undefined) throw new NotInstalled(wantedBy, { [NAME]: packageInfo().version });
-  // Not imported: a fault is defined at once, not some time later.
+/** Loads the lab package from next to this package, or else from the user's project. @throws {NotInstalled} */
+function loadLab(functionName: string): LabPackage {
+  const file = resolveFrom(LAB_PACKAGE, [import.meta.url, pathToFileURL(join(process.cwd(), 'package.json')).href]);
+  if (file === undefined) throw new NotInstalled(functionName, { [LAB_PACKAGE]: packageInfo().version });
+  // This uses `require` and not `import()`, because `defineFault` is synchronous.
   const module: unknown = createRequire(import.meta.url)(file);
   if (isLab(module)) return module;
-  throw new Error(`Failed to run ${wantedBy}: ${file} does not export it. Please install ${NAME} in the version of aisbf-check.`);
+  throw new Error(
+    `Failed to run ${functionName}: ${file} does not export it. Please install ${LAB_PACKAGE} in the version of aisbf-check.`,
+  );
 }
 
 /**
@@ -42,23 +44,23 @@ function labFor(wantedBy: string): LabPackage {
  * @deprecated Import it from `aisbf-check-lab`.
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
-  return labFor('startLab').startLab(options);
+  return loadLab('startLab').startLab(options);
 }
 
-/** A fault, with the names that its targets had in earlier versions. */
+/** A fault that also has the deprecated names `places` and `defaultPlace` for its targets. */
 export interface EarlierFault extends Fault {
   readonly places: Fault['targets'];
   readonly defaultPlace: Fault['defaultTarget'];
 }
 
 /**
- * Makes a fault of its record. Needs the package `aisbf-check-lab`.
+ * Creates a fault from its definition. Needs the package `aisbf-check-lab`.
  * @deprecated Import it from `aisbf-check-lab`, where `places` is `targets`.
  */
 export function defineFault<S = undefined>(
   record: FaultRecord<S> & { readonly places?: NonNullable<FaultRecord<S>['targets']> },
 ): EarlierFault {
   const { places, ...others } = record;
-  const fault = labFor('defineFault').defineFault<S>(places === undefined ? others : { targets: places, ...others });
+  const fault = loadLab('defineFault').defineFault<S>(places === undefined ? others : { targets: places, ...others });
   return { ...fault, places: fault.targets, defaultPlace: fault.defaultTarget };
 }

@@ -1,4 +1,4 @@
-/** Types that users write values of, as the packages export them: they accept what each released version accepted. */
+/** These are the public versions of the types that users implement. They also accept everything that earlier releases accepted. */
 
 import type { CheckContext, Check as TodaysCheck } from '../checks/core/check.js';
 import type { Judging } from '../checks/core/judging.js';
@@ -8,12 +8,15 @@ import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
-/** Nothing for a caller, for whom `Open` is `never`. `T` for an implementation: TypeScript compares overloads with their type parameters erased. */
+/**
+ * Resolves to `never` for a caller, for whom `Open` defaults to `never`. It resolves to `T` for an implementation, because TypeScript compares overloads
+ * with their type parameters erased. So an implementation may return either form, and a caller gets exactly one.
+ */
 type IfImplemented<Open, T> = Open extends unknown ? T : never;
 
 /**
- * A check: its test cases, and the function that judges them. One interface and no union, so that classes can implement it and callers of
- * `judge` get the result of the form that they call.
+ * A check lists its test cases and evaluates each of them in `judge`. The current and the deprecated form share one interface instead of a union, so
+ * that a class can implement it, and so that a caller of `judge` gets the return type of the form that it calls.
  */
 export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysCheck<K>, 'judge'> {
   /** @deprecated Yield the probes in `*judge`. */
@@ -22,17 +25,17 @@ export interface Check<K extends ResultKind = ResultKind> extends Omit<TodaysChe
   factors?: NonNullable<EarlierCheck['factors']>;
   /** @deprecated Only a check with `asks` takes `seen`. Use `*judge(cell, ctx)`. */
   judge<Open = never>(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult<K> | IfImplemented<Open, Judging<TestResult<K>>>;
-  /** Judges a test case: `const observation = yield* observe(probe)`. Equal probes of all test cases are sent once. */
+  /** Evaluates a test case, yielding each probe that it needs: `const observation = yield* observe(probe)`. Equal probes of all test cases are sent once. */
   judge<Open = never>(testCase: TestCase, ctx: CheckContext, ...unused: Seen[]): Judging<TestResult<K>> | NoInfer<Open>;
 }
 
-/** What a rule believes: a finding, and the test cases that it accounts for. */
+/** A finding that a diagnosis rule proposes, with the test cases that it explains. */
 export interface Claim extends TodaysClaim {
   /** @deprecated Ignored: `outranks` in the definition of a finding decides. */
   readonly specificity?: number;
 }
 
-/** Makes claims of a judged run. */
+/** A diagnosis rule, which proposes findings from the results of a run. */
 export interface Rule extends TodaysRule {
   /** @deprecated Ignored: each claim names its finding. */
   readonly findings?: readonly string[];

@@ -1,4 +1,4 @@
-/** Names that probes, responses and nodes had in earlier versions. */
+/** These are deprecated aliases. Earlier versions called a probe a question, and a response an answer. */
 
 import { probedNodes } from '../checks/core/nodes.js';
 import { chatRequest } from '../checks/probes/chat.js';
@@ -32,7 +32,7 @@ export type RedisQuestion = RedisRequest;
 /** @deprecated Use {@link BracketRequest}. */
 export type BracketQuestion = BracketRequest;
 /**
- * Any text: each check has codes of its own.
+ * The code of a result. It can be any string, because each check defines its own codes.
  * @deprecated Use `TestResult['code']`.
  */
 export type VerdictCode = TestResult['code'];

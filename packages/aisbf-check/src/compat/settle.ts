@@ -5,11 +5,11 @@ import type { ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
 
-/** @deprecated `yield* answered(probe)` gives the response, or ends the test case. */
+/** @deprecated `yield* answered(probe)` returns the response, or ends the test case if there is none. */
 export type Settled = ({ readonly kind: 'answered' } & Response) | { readonly kind: 'verdict'; readonly verdict: TestResult };
 
 /**
- * The HTTP response to a probe, or the result that follows from there being none.
+ * Returns the HTTP response to a probe. If there is none, it returns the result that the test case should have instead.
  * @deprecated Use `yield* answered(probe)` in `*judge`.
  */
 export function settle(seen: Seen, request: ProbeRequest): Settled {

@@ -5,23 +5,23 @@ import type { ResultKind, TestResult } from '../model/test-result.js';
 import { type EarlierCheck, isEarlier, type Seen } from './earlier-check.js';
 import { judgeEarlier } from './judge-earlier.js';
 
-/** A check of the earlier form, as it was and as a check of today at once: which one is meant shows from `seen`. */
-function inBothForms<C extends EarlierCheck>(check: C): C & Check {
+/** Wraps a legacy check so that `judge` supports both forms. With `seen` it calls the original function, and without it returns a generator. */
+function wrapLegacyCheck<C extends EarlierCheck>(check: C): C & Check {
   function judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult>;
   function judge(testCase: TestCase, ctx: CheckContext, seen: Seen): TestResult;
   function judge(testCase: TestCase, ctx: CheckContext, seen?: Seen): Judging<TestResult> | TestResult {
     return seen === undefined ? judgeEarlier(check, testCase, ctx) : check.judge(testCase, ctx, seen);
   }
-  const both = { ...check, judge };
-  // Its functions may stand in a class.
-  Object.setPrototypeOf(both, Object.getPrototypeOf(check));
-  return both;
+  const wrapped = { ...check, judge };
+  // The check's methods may be defined in a class.
+  Object.setPrototypeOf(wrapped, Object.getPrototypeOf(check));
+  return wrapped;
 }
 
-/** A check of either form as one of today; one that is stays the same object. */
-export const todaysCheck = (check: Check | EarlierCheck): Check => (isEarlier(check) ? inBothForms(check) : check);
+/** Converts a legacy check to the current generator form. A check that already has that form is returned unchanged. */
+export const todaysCheck = (check: Check | EarlierCheck): Check => (isEarlier(check) ? wrapLegacyCheck(check) : check);
 
-/** Gives a check its type. `K` are its own codes and data. */
+/** Defines a custom check with full type inference. `K` declares the codes and data of its results. */
 export function defineCheck<C extends EarlierCheck>(check: C): C & Check;
 export function defineCheck<K extends ResultKind = ResultKind>(check: Check<K>): Check<K>;
 export function defineCheck(check: Check | EarlierCheck): Check {

@@ -4,30 +4,33 @@ import { isNarrowed } from '../record/gaps.js';
 import type { Addition } from './additions.js';
 import { plural } from './words.js';
 
-/** As many names as fit in one line. */
-function listWithin(names: readonly string[], room: number): string {
+/** Joins as many names as fit in `maxLength` characters, and replaces the others with an ellipsis. */
+function joinToFit(names: readonly string[], maxLength: number): string {
   const lists = names.map((_, hidden) => [...names.slice(0, names.length - hidden), ...(hidden === 0 ? [] : ['…'])].join(', '));
-  return lists.find((list) => list.length <= room) ?? '…';
+  return lists.find((list) => list.length <= maxLength) ?? '…';
 }
 
-/** One line for each addition; those beyond `maxLines` share the last one. */
+/**
+ * Renders one line for each addition, which is a setting or an option that would let the run test more. If there are more than `maxLines`, the last
+ * line sums up those that do not fit.
+ */
 export function additionLines(additions: readonly Addition[], maxLines: number, width: number): readonly string[] {
   const shown = additions.length <= maxLines ? additions : additions.slice(0, maxLines - 1);
-  const rest = additions.slice(shown.length);
-  const checks = new Set(rest.flatMap((one) => one.checks)).size;
-  const others = {
-    label: `${rest.length} ${shown.length === 0 ? 'settings' : 'more'} (--all)`,
-    adds: `add ${plural(checks, 'check')}, with`,
-    names: rest.map(({ label }) => label.replace(/:$/, '')),
+  const hidden = additions.slice(shown.length);
+  const hiddenCheckCount = new Set(hidden.flatMap(({ checks }) => checks)).size;
+  const summaryRow = {
+    label: `${hidden.length} ${shown.length === 0 ? 'settings' : 'more'} (--all)`,
+    adds: `add ${plural(hiddenCheckCount, 'check')}, with`,
+    names: hidden.map(({ label }) => label.replace(/:$/, '')),
   };
   const rows = [
     ...shown.map(({ label, checks: names }) => ({ label, adds: `adds ${plural(names.length, 'check')}:`, names })),
-    ...(rest.length === 0 ? [] : [others]),
+    ...(hidden.length === 0 ? [] : [summaryRow]),
   ];
   const labelWidth = Math.max(0, ...rows.map(({ label }) => label.length));
   return rows.map(({ label, adds, names }) => {
     const start = `  ${label.padEnd(labelWidth)}  ${adds} `;
-    return `${start}${listWithin(names, width - start.length)}`;
+    return `${start}${joinToFit(names, width - start.length)}`;
   });
 }
 
@@ -36,16 +39,17 @@ const PERMISSIONS = [
   ['mutates', 'writes test rows and removes them'],
 ] as const;
 
-/** The most useful step after a run that passed, in one line. */
+/** Suggests the most useful next step after a run that passed, in one line. */
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
   const permission = PERMISSIONS.find(([effect]) => additions.some(({ label }) => label === `--allow ${effect}`));
   if (permission !== undefined) {
-    const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission[0]] };
-    return `test more (${permission[1]}): ${diagnoseAgain({ ...view, ctx: { ...ctx, cluster } }, {})}`;
+    const [allowance, description] = permission;
+    const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, allowance] };
+    return `test more (${description}): ${diagnoseAgain({ ...view, ctx: { ...ctx, cluster } }, {})}`;
   }
   if (isNarrowed(record.started)) return `test everything: ${diagnoseAgain(view, {})}`;
-  // What adds one check only is optional, such as a rate limit that few clusters have.
+  // A setting that enables only one check is optional, such as a rate limit that few clusters have.
   const example = additions.find(({ checks }) => checks.length > 1)?.example;
   return example === undefined ? `run it before each deployment: ${gateAgain(view)}` : `add to the cluster file: ${example}`;
 }

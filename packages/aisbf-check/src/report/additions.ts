@@ -7,17 +7,17 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 
-/** A line of the cluster file, or an option, that would make the run test more. */
+/** A setting of the cluster file, or a command-line option, that would let the run test more. */
 export interface Addition {
-  /** `mysql:`, `a global token`, `--allow spends`. */
+  /** Its name in reports, such as `mysql:`, `a global token` or `--allow spends`. */
   readonly label: string;
-  /** Of a line of the cluster file: what to write. */
+  /** The line to write into the cluster file. It is absent for an option. */
   readonly example?: string;
-  /** Ids of the checks that it adds or completes. */
+  /** The ids of the checks that it enables or completes. */
   readonly checks: readonly string[];
 }
 
-/** For declarations that share their key with others, or whose key is long. */
+/** A declaration is a setting of the cluster file. Reports name it by its key, except for these, whose key is shared or long. */
 const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   global: 'a global token',
   user: 'a user token',
@@ -31,15 +31,15 @@ const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   prompt: 'prompt:',
 };
 
-const isName = (name: string): name is DeclarationName => Object.hasOwn(DECLARATIONS, name);
+const isDeclarationName = (name: string): name is DeclarationName => Object.hasOwn(DECLARATIONS, name);
 
-/** The first declaration whose example a reason quotes. Records keep only the reason of a check that did not apply. */
+/** Returns the first declaration whose example is quoted in `reason`. A record stores only that text for a check that did not apply. */
 export const declarationIn = (reason: string): DeclarationName | undefined =>
   Object.keys(DECLARATIONS)
-    .filter(isName)
+    .filter(isDeclarationName)
     .find((name) => reason.includes(DECLARATIONS[name].example));
 
-/** What a person calls a declaration. */
+/** Returns the name of a declaration in reports. */
 export const labelOf = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
@@ -55,8 +55,11 @@ const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>>
   entry: { entry: { url: 'http://balancer.invalid' } },
 };
 
-/** A check names only the first thing that it lacks. It must not be promised where it would then name a second. */
-function isEnough(name: DeclarationName, check: string, { ctx, checks }: RunView): boolean {
+/**
+ * Whether adding this declaration would make the check applicable, which is tested with a placeholder value. A check reports only the first
+ * declaration that it lacks, so it may need a second one.
+ */
+function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }: RunView): boolean {
   const placeholder = PLACEHOLDERS[name];
   return (
     placeholder === undefined ||
@@ -64,22 +67,25 @@ function isEnough(name: DeclarationName, check: string, { ctx, checks }: RunView
   );
 }
 
+/** An addition that one check needs. */
 type Need = Omit<Addition, 'checks'> & { readonly check: string };
 
 /** A cluster without authentication has no users, so these cannot be added to its file. */
-const NEEDS_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
+const DECLARATIONS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
 
 function declarationNeeded(check: string, reason: string, view: RunView): readonly Need[] {
   const named = declarationIn(reason);
-  if (isAuthenticationOff(view.ctx.cluster) && NEEDS_A_USER.includes(named)) return [];
+  if (isAuthenticationOff(view.ctx.cluster) && DECLARATIONS_THAT_NEED_A_USER.includes(named)) return [];
   const name = named === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : named;
-  return name === undefined || !isEnough(name, check, view) ? [] : [{ check, label: labelOf(name), example: DECLARATIONS[name].example }];
+  if (name === undefined || !wouldEnableCheck(name, check, view)) return [];
+  return [{ check, label: labelOf(name), example: DECLARATIONS[name].example }];
 }
 
 function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
-  const named = text(skipped, 'allow')?.split(' or ')[0]?.split(' and ');
-  const effects = named ?? [
+  // `allow` lists alternatives, such as `spends and mutates or harm`. The first alternative is suggested.
+  const reportedEffects = text(skipped, 'allow')?.split(' or ')[0]?.split(' and ');
+  const effects = reportedEffects ?? [
     ...skipped.verdict.evidence.map((key) => seen.get(key)?.question.effect),
     ...(checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? []),
   ];
@@ -87,19 +93,23 @@ function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): 
   return missing.map((effect) => ({ check, label: `--allow ${effect}` }));
 }
 
-/** What the run lacked: permissions first, which need no change to the file, then by the number of checks. */
+/**
+ * Lists what the user could add so that skipped checks run. Permissions come first, because they need no change to the cluster file. Within each
+ * kind, the addition that enables the most checks comes first.
+ */
 export function additionsOf(view: RunView): readonly Addition[] {
-  const skipped = groupedBy(view.cells.filter(needsAddition), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
+  const skippedByReason = groupedBy(view.cells.filter(needsAddition), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
+  const representatives = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
     ...(view.record.planned?.notApplicable ?? []).flatMap(({ check, why }) => declarationNeeded(check, why, view)),
-    ...[...skipped.values()]
-      .flatMap((alike) => alike.slice(0, 1))
-      .flatMap((one) => (lacksPermission(one) ? permissionNeeded(one, view) : declarationNeeded(one.cell.check, one.verdict.reason, view))),
+    ...representatives.flatMap((skipped) =>
+      lacksPermission(skipped) ? permissionNeeded(skipped, view) : declarationNeeded(skipped.cell.check, skipped.verdict.reason, view),
+    ),
   ];
   return [...groupedBy(needs, ({ label }) => label)]
-    .map(([label, own]): Addition => {
-      const example = own[0]?.example;
-      return { label, ...omitUndefined({ example }), checks: unique(own.map(({ check }) => check)) };
+    .map(([label, group]): Addition => {
+      const example = group[0]?.example;
+      return { label, ...omitUndefined({ example }), checks: unique(group.map(({ check }) => check)) };
     })
     .sort((a, b) => Number(a.example !== undefined) - Number(b.example !== undefined) || b.checks.length - a.checks.length);
 }

@@ -3,10 +3,12 @@ import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import type { Document } from './document.js';
 
-/** A run, judged and diagnosed: all that a report is made of. */
+/** An evaluated and diagnosed run. Every report is rendered from it. */
 export interface Assessment {
+  /** The run record with the result of each test case. */
   readonly view: RunView;
+  /** The summary that `--json` prints. */
   readonly document: Document;
-  /** What explains a cell, for those that a finding accounts for. */
+  /** The findings that explain each test case. A test case that no finding explains has no entry. */
   readonly causes: ReadonlyMap<CaseId, readonly Finding[]>;
 }

@@ -9,7 +9,7 @@ const green = judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine');
 const red = judged({ check: 'node-health', node: 'n2' }, 'fail', 'no answer');
 
 describe('the document', () => {
-  test('is a pass of exit code 0 where nothing is red, and fits its schema', () => {
+  test('passes with exit code 0 if nothing failed, and matches its schema', () => {
     const document = buildDocument(viewOf([green]), none, { ...options, record: 'r.ndjson' });
     expect(document).toMatchObject({
       version: 1,
@@ -23,7 +23,7 @@ describe('the document', () => {
     expect(documentSchema.parse(document)).toEqual(document);
   });
 
-  test('says fail with 1 for an error, warn with 0 for a warning, fail where warnings are to fail', () => {
+  test('fails with 1 for an error, warns with 0 for a warning, and fails for a warning if failOn says so', () => {
     const view = viewOf([green, red]);
     const error = { findings: [aFinding()], explained: new Set([red.id]) };
     const warning = { ...error, findings: [aFinding({ severity: 'warning' })] };
@@ -34,13 +34,13 @@ describe('the document', () => {
     expect(buildDocument(view, waived, options)).toMatchObject({ verdict: 'pass', exitCode: 0 });
   });
 
-  test('never passes a required check that could not be told', () => {
+  test('never passes a required check that could not be evaluated', () => {
     const open = judged({ check: 'node-health', node: 'n2' }, 'unknown', 'no telling');
     expect(buildDocument(viewOf([green, open]), none, options)).toMatchObject({ verdict: 'unknown', exitCode: 2 });
     expect(buildDocument(viewOf([]), none, options)).toMatchObject({ verdict: 'unknown', exitCode: 2 });
   });
 
-  test('merges cells: fail over unknown over not-evaluated over pass', () => {
+  test('merges the results of test cases: fail over unknown over not-evaluated over pass', () => {
     const testCase = { check: 'node-health', node: 'n1' };
     const resultOf = (...statuses: ('pass' | 'fail' | 'unknown' | 'not-evaluated')[]) =>
       buildDocument(viewOf(statuses.map((status) => judged(testCase, status, status))), none, options).checks[0]?.verdict;
@@ -50,7 +50,7 @@ describe('the document', () => {
     expect(resultOf('pass', 'pass')).toBe('pass');
   });
 
-  test('gives reasons: what does not apply, what an allowance is missing for, the commonest of the rest', () => {
+  test('says why a check does not apply, which permission it lacks, or else its most frequent reason', () => {
     const cache = judged({ check: 'shared-cache', node: 'n1' }, 'not-evaluated', 'left out');
     const open = ['a', 'b', 'b'].map((reason, at) => judged({ check: 'node-health', node: `n${at}` }, 'unknown', reason));
     const { checks } = buildDocument(viewOf([cache, ...open]), none, options);
@@ -62,13 +62,13 @@ describe('the document', () => {
     });
   });
 
-  test('counts what was sent where the run was killed before it could', () => {
+  test('counts the requests of a run that was killed before it wrote its totals', () => {
     const view = viewOf([green], [observed(httpRequest('n1'))]);
     const { ended: _, ...record } = view.record;
     expect(buildDocument({ ...view, record }, none, options).spent).toEqual({ requests: 1, completions: 0 });
   });
 
-  test('of another form is refused by the schema', () => {
+  test('is rejected by the schema if it has another shape', () => {
     const document = buildDocument(viewOf([green]), none, options);
     expect(documentSchema.safeParse({ ...document, exitCode: 3 }).success).toBe(false);
     expect(documentSchema.safeParse({ ...document, findings: [{ ...aFinding(), layer: 'cloud' }] }).success).toBe(false);

@@ -21,37 +21,35 @@ import { summarizeSpecs } from './specs/spec-summary.js';
 import { timingOf } from './timing-of.js';
 
 export interface DocumentOptions {
-  /** The checks by which the record was judged. */
+  /** The checks that were used to evaluate the record. */
   readonly checks: readonly Check[];
-  /** Path of the run record, null where none was written. */
+  /** The path of the run record, or null if none was written. */
   readonly record: string | null;
-  /** The lowest severity that fails. Default `error`. */
+  /** The lowest severity that fails the run. The default is `error`. */
   readonly failOn?: Severity;
   /** The result of `gate --against`. Its findings are part of the diagnosis. */
   readonly comparison?: Comparison | undefined;
 }
 
-const VERDICT_OF = { 0: 'pass', 1: 'fail', 2: 'unknown' } as const;
+const VERDICT_BY_EXIT_CODE = { 0: 'pass', 1: 'fail', 2: 'unknown' } as const;
 
-function resultOf(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document['verdict'] {
-  return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_OF[exitCode];
+function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document['verdict'] {
+  return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_BY_EXIT_CODE[exitCode];
 }
 
-/** Says of a check that is not evaluated for want of an allowance which one it needs, rather than what its first test case met. */
-function sayNeeds(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
+/** If a check was skipped for lack of a permission, replaces its reason with the `--allow` option that it needs. */
+function withPermissionHint(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
   const check = checks.find(({ id }) => id === summary.id);
   if (summary.verdict !== 'not-evaluated' || check === undefined || canPass(check, view.ctx)) return summary;
-  const ways = check.needs(view.ctx).map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
-  const lacks = view.cells.some(({ cell, verdict }) => cell.check === check.id && isUndeclared(verdict));
-  return ways.length === 0 || lacks
-    ? summary
-    : {
-        ...summary,
-        reason: `${ways.join(' or ').replaceAll('spends', 'sends completions').replaceAll('mutates', 'writes test data')}: add ${allowOptions(ways.join(' or '))}`,
-      };
+  const alternatives = check.needs(view.ctx).map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
+  const lacksDeclaration = view.cells.some(({ cell, verdict }) => cell.check === check.id && isUndeclared(verdict));
+  if (alternatives.length === 0 || lacksDeclaration) return summary;
+  const permissions = alternatives.join(' or ');
+  const sideEffects = permissions.replaceAll('spends', 'sends completions').replaceAll('mutates', 'writes test data');
+  return { ...summary, reason: `${sideEffects}: add ${allowOptions(permissions)}` };
 }
 
-/** The document that `--json` prints, from a judged and diagnosed record. Pure. */
+/** Builds the document that `--json` prints from an evaluated run and its diagnosis. It has no side effects. */
 export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { findings, explained } = diagnosis;
   const { checks, record, failOn = 'error', comparison } = options;
@@ -64,16 +62,16 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = gapsIn(view.record);
-  // A shard names no cause, so it cannot tell which failures have none.
+  // A single shard is not diagnosed, so it is unknown which of its failures no finding explains.
   const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
   return {
     version: 1,
     cluster: started.cluster.name,
     contract: decided?.contract ?? view.ctx.contract.id,
-    verdict: resultOf(exitCode, diagnosis),
+    verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
     findings,
-    checks: summaries.map((summary) => sayNeeds(summary, view, checks)),
+    checks: summaries.map((summary) => withPermissionHint(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),
     ...omitUndefined({ comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),

@@ -19,7 +19,7 @@ const diagnosis = { findings: [], explained: new Set<string>() };
 const view = viewOf([health, shown('n1', 12, 8), shown('n2', 40, null)]);
 const document = buildDocument(view, diagnosis, options);
 
-describe('when each node showed each change', () => {
+describe('the convergence time of each change on each node', () => {
   test('is a table in the terminal and in Markdown', () => {
     const terminal = renderTerminal(view, document, { color: false, all: true });
     expect(terminal).toContain('revocation: from each change until each node showed it (declared: 5 s)');
@@ -29,7 +29,7 @@ describe('when each node showed each change', () => {
     );
   });
 
-  test('stands in the document, which is by its schema', () => {
+  test('is part of the document, which matches its schema', () => {
     expect(document.convergence).toEqual([
       {
         check: 'revocation',
@@ -43,7 +43,7 @@ describe('when each node showed each change', () => {
     expect(documentSchema.safeParse(document).success).toBe(true);
   });
 
-  test('is left out where nothing was changed', () => {
+  test('is omitted if nothing was changed', () => {
     const without = viewOf([health]);
     expect(buildDocument(without, diagnosis, options)).not.toHaveProperty('convergence');
     expect(renderTerminal(without, buildDocument(without, diagnosis, options), { color: false, all: true })).not.toContain(

@@ -3,44 +3,45 @@ import type { RunView } from '../judge/run-view.js';
 import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 
-/** When each node showed each change of one check. */
+/** How long the changes that one check made took to become visible on each node. */
 export interface Convergence {
   readonly check: string;
-  /** Where the cluster was probed from several places: the one that saw it so. */
+  /** The vantage point that measured these times. It is present only if the cluster was probed from several. */
   readonly vantage?: string;
-  /** The declared time. */
+  /** The declared time limit for a change to become visible. */
   readonly withinMs: number;
-  /** In the order in which they were made; milliseconds from the change to the first answer that shows it, null where none did. */
+  /** The changes in the order in which they were made. Each node has the milliseconds until a response first showed the change, or null if none did. */
   readonly changes: readonly { readonly change: string; readonly nodes: Readonly<Record<string, number | null>> }[];
 }
 
-interface Shown {
+/** The time that one change took to become visible on one node. */
+interface Measurement {
   readonly node: string;
   readonly change: string;
   readonly ms: number | null;
 }
 
-const shownIn = (node: string, entry: Json): readonly Shown[] => {
+const parseMeasurement = (node: string, entry: Json): readonly Measurement[] => {
   if (!isJsonObject(entry) || typeof entry['change'] !== 'string') return [];
   const ms = entry['shownMs'];
   return [{ node, change: entry['change'], ms: typeof ms === 'number' ? ms : null }];
 };
 
-/** The table t x node of every check that made changes, from the data of its results. */
+/** Collects the convergence times of every check that made changes, from the data of its results. */
 export function convergenceOf(view: RunView): readonly Convergence[] {
   if (view.vantages !== undefined)
-    return view.vantages.flatMap((one) => convergenceOf(one).map((seen) => ({ ...seen, vantage: one.vantage })));
+    return view.vantages.flatMap((part) => convergenceOf(part).map((convergence) => ({ ...convergence, vantage: part.vantage })));
   const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
   return checks.flatMap((check): readonly Convergence[] => {
-    const own = casesOf(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
-    const shown = own.flatMap(({ cell: { node }, verdict: { data } }) =>
-      node === undefined || !isJsonList(data['changes']) ? [] : data['changes'].flatMap((entry) => shownIn(node, entry)),
+    const cases = casesOf(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));
+    const measurements = cases.flatMap(({ cell: { node }, verdict: { data } }) =>
+      node === undefined || !isJsonList(data['changes']) ? [] : data['changes'].flatMap((entry) => parseMeasurement(node, entry)),
     );
-    if (shown.length === 0) return [];
-    const withinMs = own.map(({ verdict }) => verdict.data['withinMs']).find((value) => typeof value === 'number') ?? 0;
-    const changes = [...new Set(shown.map(({ change }) => change))].map((change) => ({
+    if (measurements.length === 0) return [];
+    const withinMs = cases.map(({ verdict }) => verdict.data['withinMs']).find((value) => typeof value === 'number') ?? 0;
+    const changes = [...new Set(measurements.map(({ change }) => change))].map((change) => ({
       change,
-      nodes: Object.fromEntries(shown.filter((one) => one.change === change).map(({ node, ms }) => [node, ms])),
+      nodes: Object.fromEntries(measurements.filter((measurement) => measurement.change === change).map(({ node, ms }) => [node, ms])),
     }));
     return [{ check, withinMs, changes }];
   });
@@ -52,13 +53,13 @@ export interface ConvergenceTable {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** As text: `12 ms`, or a dash where the node did not show it. */
+/** Formats the times as a table with a row for each change and a column for each node. A dash means that the node never showed the change. */
 export function convergenceTable({ check, vantage, withinMs, changes }: Convergence): ConvergenceTable {
   const columns = [...new Set(changes.flatMap(({ nodes }) => Object.keys(nodes)))];
-  const caseOf = (ms: number | null | undefined): string => (typeof ms === 'number' ? `${ms} ms` : '–');
+  const timeText = (ms: number | null | undefined): string => (typeof ms === 'number' ? `${ms} ms` : '–');
   return {
     title: `${check}${vantage === undefined ? '' : `, seen from ${vantage}`}: from each change until each node showed it (declared: ${withinMs / 1000} s)`,
     columns,
-    rows: changes.map(({ change, nodes }) => [change, ...columns.map((node) => caseOf(nodes[node]))]),
+    rows: changes.map(({ change, nodes }) => [change, ...columns.map((node) => timeText(nodes[node]))]),
   };
 }

@@ -1,19 +1,20 @@
-/** A part of the cluster that nothing of this run looked at. */
+/** An area of the cluster that the run did not test. */
 export interface NotCovered {
   readonly area: string;
-  /** The key to declare, the option to give, or why nothing helps. */
+  /** The cluster file key or the option that would enable the test. If there is none, this is the reason why it could not be tested. */
   readonly declare: string;
-  /** What to write. */
+  /** A line to add to the cluster file, or a command to run. */
   readonly example: string;
 }
 
-/** Area of a run in which each identity called each of its routes, but not on every node. */
+/** The `area` that is reported if each identity called each of its routes, but not on every node. */
 export const EVERY_IDENTITY = 'every identity on every node';
 
+/** How much of the cluster a run tested. */
 export interface Coverage {
-  /** Checks of which at least one test case passed or failed. */
+  /** The number of checks in which at least one test case passed or failed. */
   readonly evaluated: number;
-  /** Checks of the run. */
+  /** The total number of checks in the run. */
   readonly of: number;
   readonly notCovered: readonly NotCovered[];
 }

@@ -1,33 +1,33 @@
 import type { Observation } from '../model/observation.js';
 
-/** A probe that the end of the run had to wait for. Times are milliseconds since the run began. */
+/** A probe that the end of the run had to wait for. */
 export interface Step {
   readonly observation: Observation;
-  /** From the end of the step before it to its start. */
+  /** The time from the end of the previous step to the start of this one. */
   readonly gapMs: number;
 }
 
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
-/** The probes of a bracket and of a convergence are listed by themselves, and what was not sent took no time. */
-const isSingle = ({ question, outcome }: Observation): boolean =>
+/** A bracket or a convergence only groups other probes, which are recorded separately. A withheld probe was never sent and took no time. */
+const isSentRequest = ({ question, outcome }: Observation): boolean =>
   question.kind !== 'bracket' && question.kind !== 'convergence' && outcome.kind !== 'withheld';
 
 /**
- * The chain of probes that determines how long a run takes, in the order of time: the probe that ended last, before it the one that ended last before
- * that one was sent, and so on. The longest path of Kelley and Walker (1959), Critical-Path Planning and Scheduling, read off the times as they were.
+ * Returns the chain of probes that determines the duration of a run, in time order. It starts from the probe that ended last, and repeatedly steps back
+ * to the last probe that ended before the current one was sent. See Kelley and Walker (1959), Critical-Path Planning and Scheduling.
  */
 export function criticalPath(observations: readonly Observation[]): readonly Step[] {
-  const byEnd = observations.filter(isSingle).toSorted((a, b) => endOf(a) - endOf(b));
+  const byEnd = observations.filter(isSentRequest).toSorted((a, b) => endOf(a) - endOf(b));
   const path: Step[] = [];
-  let next = byEnd.pop();
-  while (next !== undefined) {
-    const { atMs } = next;
-    // What ended later was not waited for.
-    let before = byEnd.pop();
-    while (before !== undefined && endOf(before) > atMs) before = byEnd.pop();
-    path.push({ observation: next, gapMs: atMs - (before === undefined ? 0 : endOf(before)) });
-    next = before;
+  let current = byEnd.pop();
+  while (current !== undefined) {
+    const { atMs } = current;
+    // The current probe cannot have waited for a probe that ended after its start.
+    let previous = byEnd.pop();
+    while (previous !== undefined && endOf(previous) > atMs) previous = byEnd.pop();
+    path.push({ observation: current, gapMs: atMs - (previous === undefined ? 0 : endOf(previous)) });
+    current = previous;
   }
   return path.toReversed();
 }

@@ -5,10 +5,10 @@ import type { Document } from './document.js';
 
 const count = z.int().min(0);
 
-const reprieve = z.looseObject({
+const waiver = z.looseObject({
   reason: z.string(),
   link: z.string().exactOptional(),
-  expires: z.string().describe('Last day it holds, YYYY-MM-DD.'),
+  expires: z.string().describe('The last day on which it is valid, YYYY-MM-DD.'),
   daysLeft: count.exactOptional().describe('Full days left after the day of the run; 0: today is the last day.'),
 });
 
@@ -21,15 +21,15 @@ const suspect = z.looseObject({
     ),
 });
 
-const failedOf = z.looseObject({ failed: count, of: count });
+const failureCount = z.looseObject({ failed: count, of: count });
 
 const change = z.looseObject({
   topic: z.string(),
-  components: z.array(suspect).describe('What changed: one component, or several nodes that changed alike.'),
-  touches: z.array(suspect).describe('What else it concerns.'),
+  components: z.array(suspect).describe('What changed: one component, or several nodes that changed in the same way.'),
+  touches: z.array(suspect).describe('Other components that the change affects.'),
   text: z.string(),
-  since: z.string().describe('Start of the last run that saw it otherwise, ISO 8601.'),
-  seen: z.string().describe('Start of the first run that saw it so.'),
+  since: z.string().describe('Start of the last run that saw the old state, ISO 8601.'),
+  seen: z.string().describe('Start of the first run that saw the new state.'),
 });
 
 const finding = z.looseObject({
@@ -42,21 +42,24 @@ const finding = z.looseObject({
   layer: z.enum(['balancer', 'node', 'database', 'cache', 'auth', 'provider', 'route', 'network']).nullable(),
   fix: z.enum(['infrastructure', 'route-policy', 'credentials', 'harness']).nullable(),
   culprits: z.array(suspect),
-  about: z.string().exactOptional().describe('Of a finding without suspects: what tells it from others with its id, as a waiver.'),
-  pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or come late.'),
-  evidence: z.looseObject({ inside: failedOf, outside: failedOf, facts: z.array(z.string()) }),
-  likely: z
-    .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that tells it from the others.') }))
+  about: z
+    .string()
     .exactOptional()
-    .describe('Up to three causes that the run could not tell apart, the most likely first.'),
+    .describe('The subject of a finding without suspects, such as a waiver. It distinguishes findings with the same id.'),
+  pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
+  evidence: z.looseObject({ inside: failureCount, outside: failureCount, facts: z.array(z.string()) }),
+  likely: z
+    .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that confirms this cause.') }))
+    .exactOptional()
+    .describe('Up to three causes that the run could not distinguish, the most likely first.'),
   firstCheck: z.string(),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),
   rivals: z.array(z.array(suspect)),
-  waived: reprieve.nullable(),
-  changes: z.array(change).exactOptional().describe('Changes in the cluster since the last green run that touch its suspects.'),
+  waived: waiver.nullable(),
+  changes: z.array(change).exactOptional().describe('Changes in the cluster since the last passing run that affect its suspects.'),
 });
 
 const status = z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']);
@@ -73,7 +76,7 @@ const specTest = z.looseObject({
   node: z.string().exactOptional().describe('Absent through the balancer, and for a spec that only reads the stores.'),
   entry: z.enum(['direct', 'balancer']).exactOptional(),
   identity: z.string().exactOptional().describe('Absent for a test without a token.'),
-  vantage: z.string().exactOptional().describe('The place that sent it, if the cluster was probed from several.'),
+  vantage: z.string().exactOptional().describe('The vantage point that sent it, if the cluster was probed from several.'),
   status,
   latencyMs: z.number().nullable().describe('The time that its steps took; null if it was skipped.'),
   reason: z.string(),
@@ -110,42 +113,42 @@ const share = z.number().min(0).exactOptional();
 const timing = z.looseObject({
   durationMs: count,
   criticalPathMs: count.describe('The longest chain of probes that had to wait for each other.'),
-  unansweredMs: count.describe('Of the critical path: probes that got no response.'),
-  pausesMs: count.describe('Of the critical path: waits that probes declare.'),
-  betweenMs: count.describe('Between the probes of the critical path, on this machine.'),
+  unansweredMs: count.describe('Time on the critical path spent on probes that got no response.'),
+  pausesMs: count.describe('Time on the critical path spent in pauses that probes declare.'),
+  betweenMs: count.describe('Time spent on this machine between the probes of the critical path.'),
 });
 
 const observer = z.looseObject({
-  loopDelayMs: z.looseObject({ p50: count, p99: count, max: count }).describe('How late timers of aisbf-check were.'),
+  loopDelayMs: z.looseObject({ p50: count, p99: count, max: count }).describe('Event loop delay of aisbf-check.'),
   cores: count,
   cpuMs: count.exactOptional().describe('Processor time of aisbf-check.'),
-  load: share.describe('Load of the last minute, when the run ended.'),
-  waitingShare: share.describe('Share of the run in which aisbf-check had work and no processor.'),
-  stolenShare: share.describe('Share of processor time that the host gave to others.'),
-  ownFailures: count.describe('Attempts that failed on this machine, such as for want of descriptors.'),
+  load: share.describe('The 1-minute load average when the run ended.'),
+  waitingShare: share.describe('Share of the run in which aisbf-check was waiting for a processor.'),
+  stolenShare: share.describe('Share of processor time that the host gave to other virtual machines (steal time).'),
+  ownFailures: count.describe('Attempts that failed on this machine, for example because it ran out of file descriptors.'),
   lostConnections: count.describe('Connections that were reset, closed early or timed out.'),
   starved: z
     .array(z.tuple([z.number(), z.number()]))
     .describe(
-      'From and to, in milliseconds since the run began: late responses and lost connections of these times are not held against anybody.',
+      'Periods in which aisbf-check got no processor time, as start and end in milliseconds since the run began. Slow responses and lost connections in them do not count against the cluster.',
     ),
 });
 
 const convergence = z.looseObject({
   check: z.string(),
-  vantage: z.string().exactOptional().describe('The place from which it was seen, where the cluster was probed from several.'),
-  withinMs: z.number().describe('The declared time.'),
+  vantage: z.string().exactOptional().describe('The vantage point that measured it, if the cluster was probed from several.'),
+  withinMs: z.number().describe('The declared time limit for a change to become visible.'),
   changes: z.array(
     z.looseObject({
       change: z.string(),
       nodes: z
         .record(z.string(), z.number().nullable())
-        .describe('Milliseconds from the change to the first response that shows it; null: none did.'),
+        .describe('Milliseconds from the change to the first response that shows it; null if none did.'),
     }),
   ),
 });
 
-/** What `diagnose --json`, `gate --json` and `judge --json` print. Loose: later versions may add fields, never change one. */
+/** The schema of what `diagnose --json`, `gate --json` and `judge --json` print. It allows unknown fields, because later versions may add some. */
 export const documentSchema = z
   .looseObject({
     version: z.literal(1),
@@ -159,39 +162,42 @@ export const documentSchema = z
     comparison: comparisonSchema.exactOptional().describe('How the cluster differs from the one that gate --against names.'),
     convergence: z.array(convergence).exactOptional().describe('When each node showed each change.'),
     coverage: z.looseObject({
-      evaluated: count.describe('Checks of which at least one test case passed or failed.'),
-      of: count.describe('Checks of the run.'),
+      evaluated: count.describe('The number of checks in which at least one test case passed or failed.'),
+      of: count.describe('The total number of checks in the run.'),
       notCovered: z.array(z.looseObject({ area: z.string(), declare: z.string(), example: z.string() })),
     }),
     inconclusive: z
       .array(z.looseObject({ check: z.string(), testCases: count, reason: z.string(), hint: z.string() }))
-      .describe('Required checks without a result: what an exit code of 2 comes from.'),
+      .describe('Required checks that have no result. They are the reason for exit code 2.'),
     remarks: z
       .array(z.string())
       .exactOptional()
-      .describe('Observations that are no finding, such as a failed probe that changed no result.'),
+      .describe('Observations that are not findings, such as a failed probe that changed no result.'),
     spent: z
       .looseObject({
         requests: count,
         completions: count,
-        tokens: count.exactOptional().describe('From usage.total_tokens; where no response has it, what was reserved.'),
-        cost: z.number().exactOptional().describe("By the budget's costPerMillionTokens."),
+        tokens: count.exactOptional().describe('The sum of usage.total_tokens. If no response reports it, the number of reserved tokens.'),
+        cost: z.number().exactOptional().describe("Calculated from the budget's costPerMillionTokens."),
       })
-      .describe('What the run took. In a merged run, a request that several shards sent counts once.'),
+      .describe('What the run consumed. In a merged run, a request that several shards sent counts once.'),
     record: z.string().nullable().describe('Path of the run record.'),
-    observer: observer.exactOptional().describe('How the machine that sent the probes was doing.'),
-    timing: timing.exactOptional().describe('Where the time went, in milliseconds.'),
+    observer: observer.exactOptional().describe('The load on the machine that sent the probes.'),
+    timing: timing.exactOptional().describe("A breakdown of the run's duration, in milliseconds."),
     proxy: z
       .looseObject({
         declaredBy: z.enum(['cluster file', '--proxy']),
         source: z.enum(['url', 'env']).describe('env: the proxy variables of the environment.'),
         places: z
           .record(z.string(), z.string().nullable())
-          .describe('By node, `balancer` or `neighbour:NAME`: address of its proxy, without credentials; null: directly.'),
+          .describe('The proxy address, without credentials, for each node, `balancer` or `neighbour:NAME`; null for a direct connection.'),
       })
       .exactOptional()
       .describe('The declared HTTP proxy of probes; absent if none is declared.'),
-    shard: z.looseObject({ index: count, of: count }).exactOptional().describe('This is one shard of a run: it names no cause.'),
+    shard: z
+      .looseObject({ index: count, of: count })
+      .exactOptional()
+      .describe('Present if this run is one shard, which reports no root cause.'),
     missingShards: z
       .array(z.looseObject({ vantage: z.string().exactOptional(), missing: z.array(count), of: count, testCases: count }))
       .exactOptional()

@@ -10,47 +10,58 @@ import type { ProxyDocument } from './proxy-text.js';
 import type { SpecSummary } from './specs/spec-summary.js';
 import type { Timing } from './timing-of.js';
 
+/** The combined result of all test cases of one check. */
 export interface CheckSummary {
+  /** The id of the check, such as `shared-cache`. */
   readonly id: string;
+  /** The worst result of its test cases. */
   readonly verdict: ResultStatus;
+  /** The number of test cases ("cells") with each result. `unknown` means inconclusive, and `notEvaluated` means skipped. */
   readonly cells: { readonly pass: number; readonly fail: number; readonly unknown: number; readonly notEvaluated: number };
+  /** Why the check was inconclusive, skipped or not applicable. It is null if the check passed or failed. */
   readonly reason: string | null;
 }
 
-/** What `diagnose --json`, `gate --json` and `judge --json` print. Others rely on it: add, never change. */
+/** The result of a run, as `diagnose --json`, `gate --json` and `judge --json` print it. Later versions may add fields, but never change one. */
 export interface Document {
   readonly version: 1;
+  /** The name of the cluster. */
   readonly cluster: string;
+  /** The id of the contract that the nodes were tested against. A contract is the expected behaviour of a range of AISBF releases. */
   readonly contract: string;
+  /** The overall result. `warn` means that there are findings, but none that fails the run. `unknown` means inconclusive. */
   readonly verdict: 'pass' | 'warn' | 'fail' | 'unknown';
+  /** 0 if the run passed, 1 if it failed, and 2 if it was inconclusive. */
   readonly exitCode: 0 | 1 | 2;
+  /** The diagnosed problems, most severe first. */
   readonly findings: readonly Finding[];
   readonly checks: readonly CheckSummary[];
-  /** The specs that the run selected, in the order of their files. It is left out if there are none. */
+  /** The specs that the run selected, in the order of their files. It is absent if there are none. */
   readonly specs?: readonly SpecSummary[];
   /** How the cluster differs from the one that `gate --against` names. It is absent without that option. */
   readonly comparison?: Comparison;
-  /** Of checks that make changes and watch them arrive; left out where none did. */
+  /** How long each change that a check made took to become visible on each node. It is absent if no check made a change. */
   readonly convergence?: readonly Convergence[];
-  /** How much of the cluster the run looked at. */
+  /** How much of the cluster the run tested. */
   readonly coverage: Coverage;
-  /** Required checks without a result: what an exit code of 2 comes from. */
+  /** The required checks that have no result. They are the reason for exit code 2. */
   readonly inconclusive: readonly Inconclusive[];
-  /** Observations that are no finding, such as a failed probe that changed no result; left out where there are none. */
+  /** Observations that are not findings, such as a failed probe that changed no result. It is absent if there are none. */
   readonly remarks?: readonly string[];
-  /** What several shards of a merged run sent counts once. */
+  /** What the run consumed. In a merged run, a request that several shards sent counts once. */
   readonly spent: { readonly requests: number; readonly completions: number; readonly tokens?: number; readonly cost?: number };
+  /** The path of the run record, or null if none was written. */
   readonly record: string | null;
-  /** How the machine that sent the probes was doing; left out where the record does not say. */
+  /** The load on the machine that sent the probes. It is absent if the record has no such measurements. */
   readonly observer?: ObserverHealth;
-  /** Where the time went; left out of merged runs, whose parts each have their own. */
+  /** A breakdown of the run's duration. It is absent in a merged run, because each part has its own timing. */
   readonly timing?: Timing;
-  /** Through which proxy each place was asked; left out where none is declared. */
+  /** The HTTP proxy that was used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;
-  /** This is one shard of a run: it names no cause. */
+  /** Present if this run is shard number `index` out of `of` shards. A single shard reports no root cause. */
   readonly shard?: { readonly index: number; readonly of: number };
-  /** Shards that the merged record lacks. */
+  /** The shards that are missing from a merged record. */
   readonly missingShards?: readonly Gap[];
-  /** The record has no end: the run was killed. */
+  /** Present if the record is incomplete because the run was killed. */
   readonly truncated?: true;
 }

@@ -1,6 +1,6 @@
 import { plural } from './words.js';
 
-/** `1 hour 20 min`, or `1 hour` where the smaller unit is 0. */
+/** Formats a count of the smaller unit as `1 hour 20 min`, or as `1 hour` if there is no remainder. */
 function inTwoUnits(count: number, perLarger: number, larger: (count: number) => string, smaller: (count: number) => string): string {
   const remainder = count % perLarger;
   return `${larger(Math.floor(count / perLarger))}${remainder === 0 ? '' : ` ${smaller(remainder)}`}`;
@@ -11,7 +11,7 @@ const minutes = (count: number): string => `${count} min`;
 const hours = (count: number): string => plural(count, 'hour');
 const days = (count: number): string => plural(count, 'day');
 
-/** A duration in the units that fit it: `420 ms`, `4.2 s`, `12 min 34 s`, `1 hour 20 min`, `2 days 3 hours`. */
+/** Formats a duration in suitable units: `420 ms`, `4.2 s`, `12 min 34 s`, `1 hour 20 min` or `2 days 3 hours`. */
 export function durationText(ms: number): string {
   // Each unit is chosen after rounding, so that 59.99 s reads `1 min` and not `60 s`.
   const countOf = (unitMs: number): number => Math.round(ms / unitMs);

@@ -11,12 +11,13 @@ export interface CasesOptions {
   readonly width: number;
 }
 
+/** Test cases that failed in the same way. Reports show `first` and only count the others. */
 export interface CaseGroup {
   readonly first: JudgedCase;
   readonly cells: readonly JudgedCase[];
 }
 
-/** Test cases of one check on one node that failed in the same way say the same thing. */
+/** Groups the test cases of one check and one target that have the same result code. With `all`, each test case is a group of its own. */
 export function groupsOf(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
   const groups = groupedBy(cases, ({ id, cell, verdict }) =>
     all ? id : JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]),
@@ -34,14 +35,14 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   const command = repeatCommand(testCase, view);
   const sent = testCase.verdict.evidence.map((key) => view.seen.get(key)).find((one) => one?.traceparent !== undefined);
   return [
-    // Never wrapped: it is there to be copied.
+    // The command is never wrapped, so that it can be copied.
     ...(command === undefined ? [] : [`    ${style.cyan(command)}`]),
     ...(sent === undefined ? [] : [style.dim(`    sent at ${sent.at}, traceparent ${sent.traceparent}`)]),
   ];
 }
 
-/** Failures of specs are left out: they have a section of their own. */
-function troubledIn(view: RunView): { readonly troubled: readonly JudgedCase[]; readonly counts: string } {
+/** Returns the failed and the inconclusive test cases, and a text that counts them. Specs are excluded, because they have their own section. */
+function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCase[]; readonly counts: string } {
   const cells = view.cells.filter((testCase) => !isSpecCase(testCase));
   const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cells.filter(({ verdict }) => verdict.status === 'unknown');
@@ -49,21 +50,24 @@ function troubledIn(view: RunView): { readonly troubled: readonly JudgedCase[]; 
     ...(failed.length > 0 ? [`${plural(failed.length, 'test')} failed (${MARKS.fail})`] : []),
     ...(unknown.length > 0 ? [`${unknown.length} inconclusive (${MARKS.unknown})`] : []),
   ];
-  return { troubled: [...failed, ...unknown], counts: counts.join(', ') };
+  return { cases: [...failed, ...unknown], counts: counts.join(', ') };
 }
 
-/** Every failed and inconclusive test, with the command that repeats it. Empty where there is none. */
+/** Renders every failed or inconclusive test with the command that repeats it. Returns an empty string if there is none. */
 export function renderFailingCases(view: RunView, options: CasesOptions): string {
-  const { troubled, counts } = troubledIn(view);
-  const lines = groupsOf(troubled, true).flatMap((one) => [...groupLines(one, options), ...commandLines(one.first, view, options.style)]);
+  const { cases, counts } = unsuccessfulCasesOf(view);
+  const lines = groupsOf(cases, true).flatMap((group) => [
+    ...groupLines(group, options),
+    ...commandLines(group.first, view, options.style),
+  ]);
   return lines.length === 0 ? '' : [options.style.bold(counts), ...lines].join('\n');
 }
 
-/** How many tests failed, and the reasons of the first `examples` groups of them. Empty where none did. */
+/** Renders the number of failed tests, and the reasons of the first `examples` groups. Returns an empty string if there is none. */
 export function renderFailureSummary(view: RunView, examples: number, options: CasesOptions): string {
-  const { troubled, counts } = troubledIn(view);
-  if (troubled.length === 0) return '';
-  const shown = groupsOf(troubled, false).slice(0, examples);
-  const head = options.style.dim(`  ${counts}; --all shows each with its command`);
-  return [head, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
+  const { cases, counts } = unsuccessfulCasesOf(view);
+  if (cases.length === 0) return '';
+  const shown = groupsOf(cases, false).slice(0, examples);
+  const heading = options.style.dim(`  ${counts}; --all shows each with its command`);
+  return [heading, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
 }

@@ -32,14 +32,14 @@ test('one annotation for each finding, with cause, evidence, first check and nex
   expect(read(lines[1] ?? '')).toMatchObject({ level: 'warning', title: 'the certificate of n1 expires soon' });
 });
 
-test('text of a node stays text: it ends no line, no title and no command', () => {
+test('text from a node cannot end a line, a title or a command', () => {
   const title = '100%25 of a, b::error::c\r\n::add-mask::x';
   const text = render([aFinding({ title })]);
   expect(text.match(/\n/g)).toHaveLength(1);
   expect(text).toMatch(/^::error title=100%2525 of a%2C b%3A%3Aerror%3A%3Ac %3A%3Aadd-mask%3A%3Ax::100%2525 of a, b::error::c /);
 });
 
-test('a waived finding is no annotation', () => {
+test('a waived finding gets no annotation', () => {
   expect(render([aFinding({ waived: { reason: 'known', expires: '2030-01-01' } })])).toBe('');
 });
 

@@ -12,9 +12,9 @@ import type { ReportContext, Reporter } from './reporter.js';
 import { failureDetails, failureText, specFailures } from './specs/spec-failures.js';
 import { terminalText } from './terminal-text.js';
 
-/** A command is copied whole, so only what no command is as long as is cut. */
-const MAX = 2_000;
-/** GitHub keeps no more annotations of one job. */
+/** The limit is high so that commands, which users copy, are not truncated. */
+const MAX_LINE_LENGTH = 2_000;
+/** GitHub keeps at most 50 annotations per job. */
 const MAX_SPEC_ANNOTATIONS = 50;
 
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
@@ -23,11 +23,11 @@ const escapeProperty = (text: string): string => escapeMessage(text).replaceAll(
 
 /** The step's log shows the message without the title, so the message begins with it. */
 function annotation(level: 'error' | 'warning', title: string, details: readonly string[]): string {
-  const message = [title, ...details].map((line) => oneLine(line, MAX)).join('\n');
+  const message = [title, ...details].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n');
   return `::${level} title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
 }
 
-function ofFinding(finding: Finding, { cluster, record }: Document): string {
+function findingAnnotation(finding: Finding, { cluster, record }: Document): string {
   const reproduce = reproduceCommand(finding, record);
   return annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
     ...evidenceLines(finding),
@@ -41,8 +41,8 @@ function ofFinding(finding: Finding, { cluster, record }: Document): string {
   ]);
 }
 
-/** One annotation for each line of a spec file that failed, unless waivers or a baseline tolerate all its failures. */
-function ofSpecs({ view, document, causes }: Assessment, folder: string): string {
+/** Returns one annotation for each failed line of a spec file, unless waivers or a baseline tolerate all its failures. */
+function specAnnotations({ view, document, causes }: Assessment, folder: string): string {
   const waived = new Set(document.findings.filter((finding) => finding.waived !== null).map(fingerprintOf));
   const isTolerated = ({ id }: JudgedCase): boolean => causes.get(id)?.every((finding) => waived.has(fingerprintOf(finding))) === true;
   return specFailures(view)
@@ -51,30 +51,30 @@ function ofSpecs({ view, document, causes }: Assessment, folder: string): string
     .map((failure) => {
       const details = failureDetails(failure, view);
       const title = oneLine(`${failure.spec.name} fails ${details.targets}`);
-      const place = `file=${escapeProperty(posix.join(folder, details.file))},line=${details.at.line},col=${details.at.column}`;
+      const position = `file=${escapeProperty(posix.join(folder, details.file))},line=${details.at.line},col=${details.at.column}`;
       const message = escapeMessage(terminalText(`${title}\n${failureText(details)}`));
-      return `::${failure.spec.severity} ${place},title=${escapeProperty(title)}::${message}\n`;
+      return `::${failure.spec.severity} ${position},title=${escapeProperty(title)}::${message}\n`;
     })
     .join('');
 }
 
-/** Without it a job that fails with exit code 2 shows no reason. */
-function ofInconclusive(document: Document): string {
+/** Explains exit code 2. Without this annotation, an inconclusive job would fail with no visible reason. */
+function inconclusiveAnnotation(document: Document): string {
   const headline = document.verdict === 'unknown' ? headlineOf(document) : undefined;
   return headline === undefined ? '' : annotation('error', `aisbf-check of ${document.cluster} is inconclusive`, [headline.text]);
 }
 
-/** Workflow commands of GitHub Actions: one annotation for each finding that is not waived, the most severe first, then those of specs. */
+/** Writes GitHub Actions annotations: one for each finding that is not waived, most severe first, and then those for failed specs. */
 export const githubReporter = {
   id: 'github',
   title: 'GitHub annotations',
-  // The runner reads both streams, and standard output is for the report.
+  // GitHub's runner reads commands from both streams, and stdout is reserved for the main report.
   writesTo: 'stderr',
   render: (assessment, context?: ReportContext) => {
     const { document } = assessment;
-    // The annotation on the spec's own line says all that `spec-fails` says.
-    const live = document.findings.filter(({ id, waived }) => waived === null && id !== 'spec-fails');
-    const specs = ofSpecs(assessment, context?.folderInRepository ?? '');
-    return `${ofInconclusive(document)}${live.map((finding) => ofFinding(finding, document)).join('')}${specs}`;
+    // `spec-fails` is skipped, because the annotation on the spec's line has the same information.
+    const findings = document.findings.filter(({ id, waived }) => waived === null && id !== 'spec-fails');
+    const specs = specAnnotations(assessment, context?.folderInRepository ?? '');
+    return `${inconclusiveAnnotation(document)}${findings.map((finding) => findingAnnotation(finding, document)).join('')}${specs}`;
   },
 } satisfies Reporter;

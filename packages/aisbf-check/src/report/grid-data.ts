@@ -4,43 +4,45 @@ import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
 import { MARKS } from './words.js';
 
-/** What a check came to in one column. */
+/** The combined result of one check in one column. */
 export interface GridMark {
   readonly status: ResultStatus;
-  /** `✓`, `✗ 2 of 6`, `✓ 4, 2 skipped`. */
+  /** The text to show, such as `✓`, `✗ 2 of 6` or `✓ 4, 2 skipped`. */
   readonly text: string;
 }
 
+/** A table of results with a row for each check and a column for each node. */
 export interface Grid {
-  /** Nodes, then `balancer` and `cluster` where something stands there. */
+  /** The node ids, followed by `balancer` and `cluster` if those have test cases. */
   readonly columns: readonly string[];
-  /** A mark per column, undefined where the check has no test case there. */
+  /** Each row has one mark per column. A mark is undefined if the check has no test case in that column. */
   readonly rows: readonly { readonly check: string; readonly marks: readonly (GridMark | undefined)[] }[];
 }
 
-// With a slash, so that no node can be mistaken for them.
-const BALANCER = '/balancer';
-const WHOLE = '/cluster';
+// The leading slash keeps these keys from clashing with a node id. It is removed for display.
+const BALANCER_COLUMN = '/balancer';
+const CLUSTER_COLUMN = '/cluster';
 
-/** Columns after those of nodes. */
-export const SHARED_COLUMNS: readonly string[] = [BALANCER, WHOLE];
+/** The columns that follow the node columns. */
+export const SHARED_COLUMNS: readonly string[] = [BALANCER_COLUMN, CLUSTER_COLUMN];
 
-/** The column a test case stands in: the balancer's own doing is not the node's. */
-export const columnOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? BALANCER : (cell.node ?? WHOLE));
+/** Returns the column of a test case. A test through the balancer belongs to the balancer, even if it names a node. */
+export const columnOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? BALANCER_COLUMN : (cell.node ?? CLUSTER_COLUMN));
 
+/** Combines the results of test cases into one mark. Returns undefined if none of them is applicable. */
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   const status = mergeStatuses(cases.map(({ verdict }) => verdict.status));
   if (status === undefined) return undefined;
   const count = cases.filter(({ verdict }) => verdict.status === status).length;
   if (status === 'not-evaluated') {
-    const good = cases.filter(passed).length;
-    return { status, text: good === 0 ? 'skipped' : `${MARKS.pass} ${good}, ${count} skipped` };
+    const passedCount = cases.filter(passed).length;
+    return { status, text: passedCount === 0 ? 'skipped' : `${MARKS.pass} ${passedCount}, ${count} skipped` };
   }
   const share = status === 'pass' || cases.length === 1 ? '' : ` ${count} of ${cases.length}`;
   return { status, text: `${MARKS[status]}${share}` };
 }
 
-/** The node x check grid as data, for every format that shows it. */
+/** Builds the table of results by check and node, which the terminal, Markdown and HTML reports render. */
 export function gridOf(view: RunView): Grid {
   const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOf(view, id).length > 0);
   const used = new Set(view.cells.map(columnOf));

@@ -4,21 +4,21 @@ import { opensslProxy } from '../cluster-file/proxy-words.js';
 import type { TlsRequest } from '../model/probe-request.js';
 import { shellQuote } from '../model/shell-quote.js';
 
-/** The openssl command that shows the certificate which a place presents. Undefined where the record's cluster no longer has the place. */
+/** Returns the openssl command that prints the certificate of the request's target. Returns undefined if the cluster has no such target. */
 export function handshakeOf({ to }: TlsRequest, cluster: Cluster): string | undefined {
-  const place = placeOf(to, cluster);
-  if (place === undefined) return undefined;
-  const { hostname, port } = new URL(place.url);
-  const name = place.tls?.serverName ?? (place.host === undefined ? hostname : new URL(`https://${place.host}`).hostname);
-  const { ca, cert, key } = place.tls ?? {};
+  const target = placeOf(to, cluster);
+  if (target === undefined) return undefined;
+  const { hostname, port } = new URL(target.url);
+  const serverName = target.tls?.serverName ?? (target.host === undefined ? hostname : new URL(`https://${target.host}`).hostname);
+  const { ca, cert, key } = target.tls ?? {};
   const words = [
     'openssl',
     's_client',
-    ...opensslProxy(place.url, cluster),
+    ...opensslProxy(target.url, cluster),
     '-connect',
     shellQuote(`${hostname}:${port === '' ? '443' : port}`),
     '-servername',
-    shellQuote(name),
+    shellQuote(serverName),
   ];
   if (ca !== undefined) words.push('-CAfile', shellQuote(ca));
   if (cert !== undefined) words.push('-cert', shellQuote(cert));

@@ -9,7 +9,7 @@ import { headlineOf } from './headline.js';
 const secret = new Secret('X', 'x');
 const route = { id: 'chat', model: 'autoselect:chat', identities: ['ops'], expect: { status: 200 } };
 const identities = shop.identities.map((identity) => ({ ...identity, harness: identity.kind === 'user' }));
-/** Everything that the headline looks for. */
+/** This cluster declares and allows everything, so the headline reports no gap. */
 const WHOLE: Partial<Cluster> = { identities, mysql: { url: secret, writeUrl: secret }, routes: [route], allow: ['spends', 'mutates'] };
 
 const green = judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine');
@@ -65,8 +65,8 @@ const lineOf = (...of: Parameters<typeof documentOf>): string => {
   return headline === undefined ? '' : `${headline.word}  ${headline.text}`;
 };
 
-describe('what is covered', () => {
-  it('is counted, and nothing is missing where everything is declared and allowed', () => {
+describe('coverage in the headline', () => {
+  it('counts passed tests, and reports no gap if everything is declared and allowed', () => {
     expect(lineOf([green, routeGreen])).toBe('PASS  2 tests passed in 2 of 3 checks.');
   });
 
@@ -90,7 +90,7 @@ describe('what is covered', () => {
     for (const { example } of documentOf([green], one).coverage.notCovered) expect(example).toMatch(/: |--allow/);
   });
 
-  it('names what test cases lack, where none of them came to a result', () => {
+  it('names the missing setting if no test case of a check has a result', () => {
     const reach = judged({ check: 'balancer-parity', node: 'n1', entry: 'balancer', part: 'reach' }, 'not-evaluated', '');
     const write = judged({ check: 'shared-cache', node: 'n1', part: 'write' }, 'not-evaluated', '');
     const cases = [
@@ -102,7 +102,7 @@ describe('what is covered', () => {
     expect(lineOf(cases)).toContain('Not tested: cache (add routes:), nodes behind the balancer (add entry.upstreamHeader:).');
   });
 
-  it('is counted of warnings as well, and leaves a failure to lead by itself', () => {
+  it('is shown for a run with warnings, but not for a failed run', () => {
     expect(lineOf([green, routeGreen], { findings: [aFinding({ severity: 'warning' })] })).toMatch(
       /^WARN {2}1 warning; 2 tests passed in 2 of 3 checks/,
     );
@@ -148,7 +148,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
     expect(line).toContain('1 test passed in 1 of 3 checks');
   });
 
-  it('a check without its subject that is demanded', () => {
+  it('for a required check whose setting is missing', () => {
     const one = {
       cluster: { require: ['node-health', 'shared-cache'] },
       notApplicable: [{ check: 'shared-cache', why: 'no Redis is declared; declare redis: { url: "x" }' }],
@@ -159,25 +159,25 @@ describe('exit code 2 names the check, why, and what to do', () => {
     );
   });
 
-  it('one that nothing in the file would help', () => {
+  it('for a required check that no setting would enable', () => {
     const one = { cluster: { require: ['shared-cache'] }, notApplicable: [{ check: 'shared-cache', why: 'it takes two nodes' }] };
     expect(lineOf([green], one)).toContain(
       'it takes two nodes. Take shared-cache out of require, or see aisbf-check explain shared-cache.',
     );
   });
 
-  it('a mistyped id', () => {
+  it('for a mistyped id', () => {
     expect(lineOf([green], { cluster: { require: ['node-heath'] } })).toContain(
       'The required check node-heath has no result: unknown check (did you mean node-health?). Correct it under require',
     );
   });
 
-  it('several: the first in full, the others by name', () => {
+  it('describes the first of several checks in full, and only names the others', () => {
     const open = judged({ check: 'node-health', node: 'n2' }, 'unknown', 'no telling');
     expect(lineOf([green, open, because('budget')])).toMatch(/The required check node-health .* Also without a result: shared-cache\./);
   });
 
-  it('nothing at all', () => {
+  it('says so if nothing could be evaluated', () => {
     expect(lineOf([judged({ check: 'node-health', node: 'n1' }, 'not-applicable', 'x')])).toMatch(
       /^INCONCLUSIVE {2}Nothing could be evaluated/,
     );

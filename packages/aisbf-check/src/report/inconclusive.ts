@@ -6,23 +6,23 @@ import { openCases, requiredChecks, type Unmet, unmetChecks } from '../diagnose/
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 
-/** A required check that came to no result. */
+/** A required check that neither passed nor failed. */
 export interface Inconclusive {
   readonly check: string;
-  /** Those without a result; 0 where it has none at all. */
+  /** The number of its test cases that have no result. It is 0 if the check has no test cases at all. */
   readonly testCases: number;
-  /** The commonest. */
+  /** The most frequent reason among those test cases. */
   readonly reason: string;
-  /** What to do about it. */
+  /** What the user can do to get a result. */
   readonly hint: string;
 }
 
-/** `spends` as `--allow spends`, `mutates or spends` as `--allow mutates or --allow spends`. */
+/** Formats permissions as options: `spends` becomes `--allow spends`, and `mutates or spends` becomes `--allow mutates or --allow spends`. */
 export const allowOptions = (allow: string): string => `--allow ${allow.replaceAll(' or ', ' or --allow ').replaceAll(' and ', ',')}`;
 
-const ONCE_MORE = 'Run it again: another run may have a result.';
+const RETRY_HINT = 'Run it again: another run may have a result.';
 
-/** The next step for each reason that a test case gives for having no result. Only reasons that pass with time say "run it again". */
+/** The hint for each reason code (`data.because`) of a test case without a result. Only temporary conditions suggest a retry. */
 const HINTS: Readonly<Record<string, string>> = {
   budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
   'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
@@ -37,38 +37,40 @@ const HINTS: Readonly<Record<string, string>> = {
   busy: 'Run it again when this machine has time to spare, or on another one.',
   interrupted: 'Run it again and let it finish. --timeout gives it longer.',
   'used-before': 'Run it again when the window of rateLimit has passed.',
-  'others-used-the-token': ONCE_MORE,
-  'not-at-once': ONCE_MORE,
-  'own-clock-set': ONCE_MORE,
-  intermittent: ONCE_MORE,
+  'others-used-the-token': RETRY_HINT,
+  'not-at-once': RETRY_HINT,
+  'own-clock-set': RETRY_HINT,
+  intermittent: RETRY_HINT,
 };
 
-const addOrDrop = (check: string): string => `Add that line to the cluster file, or take ${check} out of require.`;
+const addOrUnrequireHint = (check: string): string => `Add that line to the cluster file, or take ${check} out of require.`;
 
-/** The allowance that a test case was left out for: what it says itself, else what its check needs. */
-function allowanceFor({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
+/** Returns the permission that a skipped test case lacked. It comes from the result if that names one, and otherwise from the check. */
+function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
   if (typeof data['allow'] === 'string') return data['allow'];
   if (data['because'] !== 'effect-not-allowed') return undefined;
-  const ways = checks.find(({ id }) => id === cell.check)?.needs(view.ctx) ?? [];
-  return ways.map((effects) => effects.filter((effect) => effect !== 'read').join(' and ')).join(' or ') || undefined;
+  const alternatives = checks.find(({ id }) => id === cell.check)?.needs(view.ctx) ?? [];
+  return alternatives.map((effects) => effects.filter((effect) => effect !== 'read').join(' and ')).join(' or ') || undefined;
 }
 
-function hintFor(open: JudgedCase, view: RunView, checks: readonly Check[]): string {
-  const { cell, verdict } = open;
-  if (isUndeclared(verdict)) return testsDeclaredRoute(view, open) ? 'Add that line to the cluster file.' : addOrDrop(cell.check);
-  const allow = allowanceFor(open, view, checks);
+function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]): string {
+  const { cell, verdict } = testCase;
+  if (isUndeclared(verdict))
+    return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addOrUnrequireHint(cell.check);
+  const allow = missingPermissionOf(testCase, view, checks);
   if (allow !== undefined) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
   if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
   if (verdict.code === 'store-access') return 'Correct the account in the cluster file: aisbf-check doctor tests it.';
   const { because } = verdict.data;
-  const known = typeof because === 'string' ? HINTS[because] : undefined;
-  if (known !== undefined) return known;
+  const hint = typeof because === 'string' ? HINTS[because] : undefined;
+  if (hint !== undefined) return hint;
   if (verdict.code === 'in-cooldown') return 'Run it again when the cooldown of the provider has ended.';
-  if (verdict.code === 'observer-failed') return ONCE_MORE;
+  if (verdict.code === 'observer-failed') return RETRY_HINT;
   return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} skips it.`;
 }
 
-function unmet({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {
+/** Describes a required check that has no test cases, because its id is unknown or because it does not apply to this cluster. */
+function describeUnmetCheck({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {
   if (why === undefined) {
     const known = checks.map(({ id }) => id);
     return {
@@ -78,20 +80,23 @@ function unmet({ check, why }: Unmet, checks: readonly Check[]): Inconclusive {
       hint: 'Correct it under require in the cluster file.',
     };
   }
-  const hint = /; (add|declare) /.test(why) ? addOrDrop(check) : `Take ${check} out of require, or see aisbf-check explain ${check}.`;
+  const hint = /; (add|declare) /.test(why)
+    ? addOrUnrequireHint(check)
+    : `Take ${check} out of require, or see aisbf-check explain ${check}.`;
   return { check, testCases: 0, reason: why, hint };
 }
 
-/** The required checks without a result and why, in the order in which they are required. */
+/** Lists the required checks that have no result, each with a reason and a hint, in the order in which they are required. */
 export function inconclusiveOf(view: RunView, checks: readonly Check[], explained: ReadonlySet<CaseId>): readonly Inconclusive[] {
-  const open = openCases({ view, explained, checks });
-  const without = new Map(unmetChecks(view, checks).map((one) => [one.check, one]));
+  const casesWithoutResult = openCases({ view, explained, checks });
+  const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
   return [...new Set(requiredChecks(view, checks))].flatMap((check) => {
-    const lacks = without.get(check);
-    if (lacks !== undefined) return [unmet(lacks, checks)];
-    const own = open.filter(({ cell }) => cell.check === check);
-    const count = ({ verdict }: JudgedCase): number => own.filter((one) => one.verdict.reason === verdict.reason).length;
-    const [first] = own.toSorted((a, b) => count(b) - count(a));
-    return first === undefined ? [] : [{ check, testCases: own.length, reason: first.verdict.reason, hint: hintFor(first, view, checks) }];
+    const unmetCheck = unmetById.get(check);
+    if (unmetCheck !== undefined) return [describeUnmetCheck(unmetCheck, checks)];
+    const cases = casesWithoutResult.filter(({ cell }) => cell.check === check);
+    const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
+    const [typical] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));
+    if (typical === undefined) return [];
+    return [{ check, testCases: cases.length, reason: typical.verdict.reason, hint: hintFor(typical, view, checks) }];
   });
 }

@@ -1,6 +1,6 @@
 import type { Reporter } from './reporter.js';
 
-/** The document that programs read; `schema/document.schema.json` describes it. */
+/** Writes the result as JSON for other programs. `schema/document.schema.json` describes the format. */
 export const jsonReporter = {
   id: 'json',
   title: 'JSON document',

@@ -49,7 +49,7 @@ const document = buildDocument(
 );
 const xml = renderJUnit(view, document);
 
-test('one test case per cell, named by its id, under its check', () => {
+test('each test case is named by its id, in the suite of its check', () => {
   const [, ...suites] = parse(xml).testsuite;
   const names = suites.flatMap((one) => one.testcase.map(({ classname, name }) => `${classname} ${name}`));
   expect(names).toEqual(cases.slice(0, 4).map(({ cell, id }) => `${cell.check} ${id}`));
@@ -87,7 +87,7 @@ test('each finding is a failed test case of the first suite, a waived one is ski
   expect(waived).not.toHaveProperty('failure');
 });
 
-test('what does not apply is said', () => {
+test('a check that is not applicable is reported with its reason', () => {
   const [, ...others] = parse(xml).testsuite;
   expect(others.find(({ name }) => name === 'not-here')?.properties.property).toContainEqual({
     name: 'reason',

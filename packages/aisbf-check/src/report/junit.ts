@@ -20,13 +20,12 @@ import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 
 /**
- * Whatever is no character of XML 1.0, or had better not be used (https://www.w3.org/TR/xml/#charsets): a file that holds one may be rejected as a whole. It
- * has no escape either.
+ * Matches characters that XML 1.0 forbids or discourages (https://www.w3.org/TR/xml/#charsets). They cannot be escaped, and a parser may reject a file
+ * that contains one.
  */
-const NO_CHARACTER = /[^\t\n\r\u{20}-\u{7e}\u{a0}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
+const INVALID_XML_CHARACTERS = /[^\t\n\r\u{20}-\u{7e}\u{a0}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu;
 
-/** A text for XML, to be escaped by whoever builds it. */
-const xmlText = (text: string): string => text.replace(NO_CHARACTER, '\ufffd');
+const replaceInvalidCharacters = (text: string): string => text.replace(INVALID_XML_CHARACTERS, '\ufffd');
 
 /** The builder escapes only the first `]]>` of a CDATA section. A second one would end the section, and the rest would be read as XML. */
 function cdataText(text: string): string {
@@ -34,10 +33,10 @@ function cdataText(text: string): string {
   return text.slice(0, afterFirst) + text.slice(afterFirst).replaceAll(']]>', ']]]]><![CDATA[>');
 }
 
-/** Columns of a finding's text: pipelines show it in a narrow box. */
-const WIDTH = 100;
+/** The column at which the text of a finding is wrapped. CI systems show it in a narrow box. */
+const TEXT_WIDTH = 100;
 
-/** Changes the element of a test case while it is built, for what the builder has no method for. */
+/** Edits the XML element of a test case when it is built. This sets attributes for which the builder has no method. */
 function onBuild(testCase: TestCase, change: (element: ReturnType<TestCase['build']>) => void): void {
   const build = testCase.build.bind(testCase);
   testCase.build = (parent) => {
@@ -57,7 +56,7 @@ function skipWithReason(testCase: TestCase, reason: string): void {
   });
 }
 
-/** The element always has a text: GitLab shows that, or else the attributes as a hash (its lib/gitlab/ci/parsers/test/junit.rb). */
+/** Sets the result. Its element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
 function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string): void {
   if (flaky === true) testCase.property('flaky', 'true');
   if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
@@ -70,7 +69,7 @@ function setPosition(testCase: TestCase, file: string, { line }: SourceLocation)
   onBuild(testCase, (element) => element.att('line', line));
 }
 
-function fill(testCase: TestCase, judged: JudgedCase, view: RunView): void {
+function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): void {
   const { verdict } = judged;
   const decisive = verdict.evidence[0] === undefined ? undefined : view.seen.get(verdict.evidence[0]);
   testCase.className(judged.cell.check).name(judged.id);
@@ -95,14 +94,14 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
 }
 
-/** A finding as a test case: failed, with all that the terminal says of it, or skipped while it is waived. */
+/** Reports a finding as a failed test case with the same text as in the terminal, or as a skipped one if it is waived. */
 function fillFinding(testCase: TestCase, finding: Finding, record: string | null): void {
   const { id, title, waived } = finding;
   testCase.className(id).name(title);
   if (waived === null)
     testCase
       .failure(title, id)
-      .stacktrace(cdataText(terminalText(renderFinding(finding, { style: styleOf(false), width: WIDTH, record }))));
+      .stacktrace(cdataText(terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))));
   else skipWithReason(testCase, `waived ${waivedWords(waived)}`);
 }
 
@@ -129,18 +128,18 @@ function fillComparison(suite: TestSuite, comparison: Comparison): void {
 }
 
 /**
- * The run as JUnit XML. The first suite, `findings`, has a failed test case for each finding, so that the cause comes first. Then one suite
- * per check, one test case per test case named by its CellId. fail is a failure, unknown an error, not-evaluated a skip with its reason; a check
- * that is not applicable is an empty suite with the reason as a property.
+ * Renders the run as JUnit XML. The first suite, `findings`, has a failed test case for each finding, so that root causes come first. Each check
+ * follows as a suite whose test cases are named by their ids. An inconclusive test case becomes an error. A check that is not applicable becomes an
+ * empty suite with the reason as a property.
  */
 export function renderJUnit(view: RunView, document: Document): string {
   const report = newJUnit().name(`aisbf-check ${document.cluster}`);
-  const causes = report.testSuite().name('findings');
-  causes.property('verdict', document.verdict).property('exitCode', String(document.exitCode));
-  // Some pipelines read the causes as properties, as they were written at first.
+  const findingsSuite = report.testSuite().name('findings');
+  findingsSuite.property('verdict', document.verdict).property('exitCode', String(document.exitCode));
+  // Earlier versions wrote findings only as properties, and some pipelines still read those.
   for (const { id, title, severity, waived } of document.findings)
-    causes.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
-  for (const finding of document.findings) fillFinding(causes.testCase(), finding, document.record);
+    findingsSuite.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
+  for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document.record);
   if (document.comparison !== undefined) fillComparison(report.testSuite().name('comparison'), document.comparison);
   for (const { id, verdict, reason } of document.checks) {
     const suite = report.testSuite().name(id).timestamp(view.record.started.at);
@@ -149,14 +148,14 @@ export function renderJUnit(view: RunView, document: Document): string {
     for (const judged of casesOf(view, id)) {
       if (judged.verdict.status === 'not-applicable') continue;
       const spec = specOf(judged, view);
-      if (spec === undefined) fill(suite.testCase(), judged, view);
+      if (spec === undefined) fillCheckTest(suite.testCase(), judged, view);
       else fillSpecTest(suite.testCase(), judged, spec, view);
     }
   }
-  return xmlText(report.build());
+  return replaceInvalidCharacters(report.build());
 }
 
-/** The report for a pipeline's test view. */
+/** Writes JUnit XML for the test view of a CI system. */
 export const junitReporter = {
   id: 'junit',
   title: 'JUnit report',

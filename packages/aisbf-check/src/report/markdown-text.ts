@@ -1,6 +1,6 @@
 /**
- * Plain text for Markdown: nothing in it makes a heading, a link, a tag, a column or a mention. Any punctuation may be escaped
- * (https://github.github.com/gfm/#backslash-escapes); a mention (https://docs.github.com/en/get-started/writing-on-github) has no escape, so its sign is parted from the name.
+ * Escapes text so that Markdown reads no heading, link, tag, table column or mention in it (https://github.github.com/gfm/#backslash-escapes).
+ * A mention cannot be escaped (https://docs.github.com/en/get-started/writing-on-github), so a zero-width space is inserted after each `@`.
  */
 export const markdownText = (text: string): string =>
   text
@@ -9,10 +9,10 @@ export const markdownText = (text: string): string =>
     .replace(/[\\`*_{}[\]<>()#+!|~&]/g, '\\$&')
     .replaceAll('@', '@\u200b');
 
-/** A row of a table. The cells must be escaped already. */
+/** Formats a table row. The cells must already be escaped. */
 export const markdownRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-/** A code block that its own text cannot end. */
+/** Formats a code block. The fence is longer than any run of backticks in the text, so the text cannot close it. */
 export function markdownCode(text: string, language: string): string {
   const longest = Math.max(0, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));
   const fence = '`'.repeat(Math.max(3, longest + 1));

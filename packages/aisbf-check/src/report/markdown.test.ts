@@ -33,7 +33,7 @@ describe('the report as Markdown', () => {
     ]);
   });
 
-  test('shows the grid, what does not apply and each red cell with its command', () => {
+  test('shows the grid, the checks that do not apply, and each failed test case with its command', () => {
     const text = render([aFinding()]);
     expect(text).toContain('| check | n1 | n2 |\n| --- | --- | --- |\n| node-health | ✓ | ✗ |\n| shared-cache | ? |  |');
     expect(text).toContain('- not-here, not-applicable: no subject is declared');
@@ -41,7 +41,7 @@ describe('the report as Markdown', () => {
     expect(text).toContain('Authorization: Bearer $OPS_TOKEN');
   });
 
-  test('what nodes said makes no markup and mentions nobody, and ends no code block', () => {
+  test('text from nodes cannot create markup, mention a user or end a code block', () => {
     const text = render([aFinding({ title: HOSTILE })]);
     const prose = text.replace(/^(`{3,})sh\n[\s\S]*?\n\1$/gm, '');
     expect(prose).not.toMatch(/@team|[^\\]<img|[^\\]\]\(|[^\\]\|x|^# heading/m);

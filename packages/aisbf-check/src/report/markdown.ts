@@ -19,11 +19,11 @@ import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationOf } from './truncation.js';
 import { alternativeWords, FIX_WORDS, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
 
-/** Groups of failed tests shown before the rest is only counted. */
+/** The most groups of failed tests that are listed. Further ones are only counted. */
 const MAX_GROUPS = 12;
 
-/** Blocks that show after a click; empty where all of them are. */
-function folded(summary: string, blocks: readonly string[]): string {
+/** Wraps blocks in a collapsed `<details>` element. Returns an empty string if all blocks are empty. */
+function collapsible(summary: string, blocks: readonly string[]): string {
   const shown = blocks.filter((block) => block !== '');
   return shown.length === 0 ? '' : [`<details><summary>${summary}</summary>`, ...shown, '</details>'].join('\n\n');
 }
@@ -64,7 +64,7 @@ function headlineText(view: RunView, document: Document): string {
   return headline === undefined ? '' : markdownText(headline.text);
 }
 
-const HEADLINE: Readonly<Record<Document['verdict'], string>> = {
+const VERDICT_LABELS: Readonly<Record<Document['verdict'], string>> = {
   pass: 'passed',
   warn: 'warnings only',
   fail: 'failed',
@@ -93,21 +93,21 @@ function renderConvergence(view: RunView): string {
         '',
         markdownRow(['change', ...columns.map(markdownText)]),
         markdownRow(['---', ...columns.map(() => '---')]),
-        ...rows.map((cases) => markdownRow(cases.map(markdownText))),
+        ...rows.map((row) => markdownRow(row.map(markdownText))),
       ].join('\n'),
     )
     .join('\n\n');
 }
 
-function renderOpenChecks({ checks }: Document): string {
+function renderUntestedChecks({ checks }: Document): string {
   return checks.flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id}, ${verdict}: ${markdownText(reason)}`])).join('\n');
 }
 
-function renderCases(view: RunView): string {
+function renderFailedCases(view: RunView): string {
   const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
-  const red = cases.filter(({ verdict }) => verdict.status === 'fail');
+  const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
-  const groups = groupsOf([...red, ...unknown], false);
+  const groups = groupsOf([...failed, ...unknown], false);
   if (groups.length === 0) return '';
   const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells }) => {
     const more = cells.length === 1 ? '' : ` and ${cells.length - 1} more like it`;
@@ -116,16 +116,16 @@ function renderCases(view: RunView): string {
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
   const hidden = groups.slice(MAX_GROUPS).reduce((sum, { cells }) => sum + cells.length, 0);
-  const rest = hidden === 0 ? [] : [`… and ${plural(hidden, 'test case')} more`];
-  const counts = `${plural(red.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
-  return folded(counts, [...parts, ...rest]);
+  const overflowNote = hidden === 0 ? [] : [`… and ${plural(hidden, 'test case')} more`];
+  const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
+  return collapsible(counts, [...parts, ...overflowNote]);
 }
 
 function footer(view: RunView, { contract, exitCode, record }: Document): string {
   const { ended, started } = view.record;
   const spent = spentBy(view.record);
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
-  const words = [
+  const parts = [
     plural(started.cluster.nodes.length, 'node'),
     `contract ${contract}`,
     plural(spent.requests, 'request'),
@@ -135,32 +135,31 @@ function footer(view: RunView, { contract, exitCode, record }: Document): string
     `exit code ${exitCode}`,
     ...(record === null ? [] : [`record ${record}`]),
   ];
-  return markdownText(words.join(' · '));
+  return markdownText(parts.join(' · '));
 }
 
-/** The report as Markdown, for a pipeline's job summary or a ticket: the cause first. Ends with a newline. */
+/** Renders the report as Markdown for a CI job summary or a ticket, with the findings first. The text ends with a newline. */
 export function renderMarkdown(view: RunView, document: Document): string {
-  const live = document.findings.filter(({ waived }) => waived === null);
+  const unwaived = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);
   const notes = [...(document.remarks ?? []).map((remark) => `Remark: ${remark}`), ...(view.record.ended?.problems ?? [])];
   const blocks = [
-    `## aisbf-check ${markdownText(document.cluster)}: ${HEADLINE[document.verdict]}`,
+    `## aisbf-check ${markdownText(document.cluster)}: ${VERDICT_LABELS[document.verdict]}`,
     markdownText(singleNodeText(view)),
     headlineText(view, document),
     document.proxy === undefined ? '' : `Proxy: ${markdownText(proxyText(document.proxy))}`,
-    ...[...live, ...waived].map((finding) => renderFinding(finding, document.record)),
+    ...[...unwaived, ...waived].map((finding) => renderFinding(finding, document.record)),
     renderComparisonMarkdown(view, document),
     renderSpecsMarkdown(view, document),
-    folded('Results by check and node', [renderGrid(view), renderConvergence(view)]),
-    folded('Not tested, and why', [renderOpenChecks(document)]),
-    renderCases(view),
+    collapsible('Results by check and node', [renderGrid(view), renderConvergence(view)]),
+    collapsible('Not tested, and why', [renderUntestedChecks(document)]),
+    renderFailedCases(view),
     notes.map((note) => `- ${markdownText(note)}`).join('\n'),
     footer(view, document),
   ];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** The report for a job summary or a ticket. */
 export const markdownReporter = {
   id: 'markdown',
   title: 'Markdown report',

@@ -1,5 +1,5 @@
-/** What others wrote, fit for one line of a terminal: no line breaks, no control characters, and no longer than `longest`. */
-export function oneLine(text: string, longest = 300): string {
+/** Makes untrusted text fit one terminal line: it replaces line breaks and control characters with spaces, and truncates to `maxLength`. */
+export function oneLine(text: string, maxLength = 300): string {
   const line = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ').trim();
-  return line.length > longest ? `${line.slice(0, longest - 1)}…` : line;
+  return line.length > maxLength ? `${line.slice(0, maxLength - 1)}…` : line;
 }

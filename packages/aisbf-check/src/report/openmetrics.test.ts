@@ -19,7 +19,7 @@ const assessment = { view, document, causes: new Map() };
 const CONTEXT = { color: false, all: false };
 const linesOf = (text: string, name: string) => text.split('\n').filter((line) => line.startsWith(`${name}{`));
 
-test('counts test cases by result, so that an inconclusive one is no passed one', async () => {
+test('counts test cases by result, so that an inconclusive one does not count as passed', async () => {
   expect(linesOf(await openmetricsSummaryReporter.render(assessment, CONTEXT), 'aisbf_check_test_cases')).toEqual([
     'aisbf_check_test_cases{cluster="shop",check="node-health",node="n1",result="passed"} 1',
     'aisbf_check_test_cases{cluster="shop",check="node-health",node="n2",result="failed"} 1',
@@ -29,7 +29,7 @@ test('counts test cases by result, so that an inconclusive one is no passed one'
   ]);
 });
 
-test('only the full format has series of single test cases; everything else is alike', async () => {
+test('the summary format differs only in omitting the series of single test cases', async () => {
   const [full, summary] = [
     await openmetricsReporter.render(assessment, CONTEXT),
     await openmetricsSummaryReporter.render(assessment, CONTEXT),
@@ -39,7 +39,7 @@ test('only the full format has series of single test cases; everything else is a
   expect(full.split('\n').filter((line) => !isOfCase(line))).toEqual(summary.split('\n'));
 });
 
-test('a finding carries what to check first', async () => {
+test('a finding has its first check as a label', async () => {
   const [line = ''] = linesOf(await openmetricsSummaryReporter.render(assessment, CONTEXT), 'aisbf_check_finding');
   expect(line).toContain(`first_check="${aFinding().firstCheck}"`);
 });

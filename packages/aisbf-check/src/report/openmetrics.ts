@@ -7,10 +7,10 @@ import { spentBy } from '../record/spent.js';
 import type { Assessment } from './assessment.js';
 import type { Reporter } from './reporter.js';
 
-/** What a test case can differ by. Identities appear by their id in the cluster file, never by name or token. */
+/** The labels that identify a test case. An identity appears by its id in the cluster file, never by its user name or token. */
 const CASE_LABELS = ['cluster', 'check', 'node', 'identity', 'route', 'provider', 'entry', 'part'] as const;
 
-/** The results of test cases, as in the text report. */
+/** The values of the `result` label, which match the words of the text report. */
 const RESULTS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, string>> = {
   pass: 'passed',
   fail: 'failed',
@@ -31,7 +31,7 @@ const caseLabels = (cluster: string, { cell, factors }: JudgedCase): Record<(typ
 
 type Registers = [Registry<OpenMetricsContentType>];
 
-function countsOfRun({ document, view }: Assessment, registers: Registers): void {
+function registerRunMetrics({ document, view }: Assessment, registers: Registers): void {
   const labelNames = ['cluster'] as const;
   const gauge = (name: string, help: string): Gauge<'cluster'> => new Gauge({ name, help, labelNames, registers });
   const { cluster } = document;
@@ -45,7 +45,7 @@ function countsOfRun({ document, view }: Assessment, registers: Registers): void
   gauge('aisbf_check_completions', 'Chat completions that the run paid for.').set({ cluster }, spent.completions);
 }
 
-function findingsOf({ document }: Assessment, registers: Registers): void {
+function registerFindings({ document }: Assessment, registers: Registers): void {
   const finding = new Gauge({
     name: 'aisbf_check_finding',
     help: 'A finding of the run: 1, or 0 while it is waived.',
@@ -60,8 +60,8 @@ function findingsOf({ document }: Assessment, registers: Registers): void {
   }
 }
 
-/** Few series however many routes and identities there are: the grid of checks and nodes. */
-function countsOfTestCases({ document: { cluster }, view }: Assessment, registers: Registers): void {
+/** Counts test cases by check, node and result. The number of series does not grow with routes or identities. */
+function registerTestCaseCounts({ document: { cluster }, view }: Assessment, registers: Registers): void {
   const count = new Gauge({
     name: 'aisbf_check_test_cases',
     help: 'Test cases of a check on a node by result: passed, failed, inconclusive or skipped.',
@@ -74,7 +74,7 @@ function countsOfTestCases({ document: { cluster }, view }: Assessment, register
   }
 }
 
-function testCasesOf({ document, view }: Assessment, registers: Registers): void {
+function registerTestCases({ document, view }: Assessment, registers: Registers): void {
   const options = { labelNames: CASE_LABELS, registers };
   const passed = new Gauge({
     name: 'aisbf_check_test_case_passed',
@@ -96,34 +96,34 @@ function testCasesOf({ document, view }: Assessment, registers: Registers): void
   }
 }
 
-type Family = (assessment: Assessment, registers: Registers) => void;
+type RegisterMetrics = (assessment: Assessment, registers: Registers) => void;
 
-const render =
-  (families: readonly Family[]): Reporter['render'] =>
+const createRenderer =
+  (registrations: readonly RegisterMetrics[]): Reporter['render'] =>
   (assessment) => {
     const registry = new Registry<OpenMetricsContentType>();
     registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
-    // A pass of one node must not continue the series of the whole cluster.
+    // A narrowed run gets a `scope` label, so that a pass on one node does not continue the series of the whole cluster.
     const scope = scopeOf(assessment.view.record.started, allChecks);
     if (scope !== '') registry.setDefaultLabels({ scope });
-    for (const family of families) family(assessment, [registry]);
+    for (const register of registrations) register(assessment, [registry]);
     return registry.metrics();
   };
 
-const SUMMARY = [countsOfRun, findingsOf, countsOfTestCases] as const;
+const SUMMARY_METRICS = [registerRunMetrics, registerFindings, registerTestCaseCounts] as const;
 
-/** The run as metrics: a text file collector or a Pushgateway takes them, and an alert needs no parser. */
+/** Writes the run as Prometheus metrics, for a textfile collector or a Pushgateway. */
 export const openmetricsReporter = {
   id: 'openmetrics',
   title: 'OpenMetrics text',
   writesTo: { file: 'reports/aisbf-check.prom' },
-  render: render([...SUMMARY, testCasesOf]),
+  render: createRenderer([...SUMMARY_METRICS, registerTestCases]),
 } satisfies Reporter;
 
-/** The same without the series of single test cases, whose number grows with nodes, routes and identities. */
+/** Writes the same metrics without the series for each test case, whose number grows with nodes, routes and identities. */
 export const openmetricsSummaryReporter = {
   id: 'openmetrics-summary',
   title: 'OpenMetrics summary',
   writesTo: { file: 'reports/aisbf-check.prom' },
-  render: render(SUMMARY),
+  render: createRenderer(SUMMARY_METRICS),
 } satisfies Reporter;

@@ -8,7 +8,7 @@ import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 
 const [ESCAPE, BELL] = ['\u001b', '\u0007'];
-/** What a node may say, or be called: wrapped, a line of it begins with a workflow command. */
+/** Untrusted text in the response or name of a node. Once it is wrapped, one of its lines begins with a workflow command. */
 const OTHERS = [
   `${ESCAPE}[31mred${ESCAPE}[0m${BELL}\u0000\u009b2J \u202eturned \uffff ]]> <b>bold</b> **md** [link](http://127.0.0.1/x) | \`id\` $(id) "it's" &amp; @here`,
   '::error::by a node',
@@ -36,7 +36,7 @@ const document = buildDocument(
 const render = async (format: ReportFormat, color = false): Promise<string> =>
   (await loadReporter(format)).render({ view, document, causes: new Map() }, { color, all: true, width: 80 });
 
-/** Line breaks and tabs apart. */
+/** Line breaks and tabs are allowed. */
 const CONTROLS = /(?![\n\t])\p{Cc}/u;
 
 test.each(['text', 'short', 'github', 'junit', 'markdown', 'timing', 'html'] as const)(
@@ -50,12 +50,12 @@ test.each(['text', 'short'] as const)('in the format %s no line is a workflow co
   expect(await render(format)).not.toMatch(/^\s*::|##\[/m);
 });
 
-test('GitHub gets the commands that are ours and no other', async () => {
+test('GitHub annotations contain only our own workflow commands', async () => {
   const lines = (await render('github')).trimEnd().split('\n');
   expect(lines.map((line) => line.slice(0, 14))).toEqual(['::error title=']);
 });
 
-test('a text with colours keeps ours alone', async () => {
+test('coloured text keeps only our own colour codes', async () => {
   const coloured = await render('text', true);
   expect(coloured).toContain(`${ESCAPE}[1m`);
   expect(coloured).toContain('[31mred');
@@ -71,15 +71,15 @@ test('the HTML page shows control characters and bidirectional marks as escapes'
   expect(page).not.toMatch(/\p{Bidi_Control}/u);
 });
 
-test('JUnit XML holds only characters of XML', async () => {
+test('JUnit XML contains only valid XML characters', async () => {
   expect(await render('junit')).toMatch(/^[\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]*$/u);
 });
 
-test('plain text for Markdown has no sign with a meaning', () => {
+test('text for Markdown has no unescaped special character', () => {
   expect(markdownText('**a** [b](c) <d> `e` | @f\n# g')).toBe('\\*\\*a\\*\\* \\[b\\]\\(c\\) \\<d\\> \\`e\\` \\| @\u200bf \\# g');
 });
 
-test('a word for the shell is shown as it is written, whatever is in it', () => {
+test('a quoted shell word is displayed unchanged, whatever it contains', () => {
   expect(shellQuote('$(id) `id` "x"')).toBe('\'$(id) `id` "x"\'');
   expect(shellQuote(`it's${BELL}\n\\ \u202e`)).toBe(`$'it\\'s\\x07\\n\\\\ \\xe2\\x80\\xae'`);
 });

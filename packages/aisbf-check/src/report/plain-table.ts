@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
 
-/** No lines: a grid that is pasted into a ticket stays legible in any font. */
-const NO_LINES = {
+/** The table has no borders, so that it stays legible in any font when it is pasted into a ticket. */
+const NO_BORDERS = {
   top: '',
   'top-mid': '',
   'top-left': '',
@@ -19,11 +19,11 @@ const NO_LINES = {
   middle: '',
 };
 
-/** Columns one under the other; the first has no head. No line ends in blanks. */
+/** Formats rows as aligned columns without trailing spaces. `columns` are the headings of all columns but the first, which has none. */
 export function plainTable(columns: readonly string[], rows: readonly (readonly string[])[]): string {
   const table = new Table({
     head: ['', ...columns],
-    chars: NO_LINES,
+    chars: NO_BORDERS,
     style: { head: [], border: [], 'padding-left': 2, 'padding-right': 0 },
   });
   for (const row of rows) table.push([...row]);

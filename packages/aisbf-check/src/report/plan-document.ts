@@ -3,14 +3,16 @@ import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
 import type { ProxyDocument } from './proxy-text.js';
 
-/** What `--plan --json` prints: upper bounds and an estimate, before anything is asked. */
+/** The dry run that `--plan --json` prints: upper bounds and an estimate of what a run would send. */
 export interface PlanDocument {
   readonly version: 1;
   readonly cluster: string;
+  /** The id of the contract, which is the expected behaviour of a range of AISBF releases. */
   readonly contract: string;
-  /** True where the contract, or its release, is found by asking, so that the run may come to another plan. */
+  /** True if the contract or the release is only detected when the run starts, so that the real plan may differ. */
   readonly assumed: boolean;
   readonly allow: readonly Allowance[];
+  /** The planned test cases, each with the most requests and completions that it can need. */
   readonly cells: readonly {
     readonly id: CaseId;
     readonly check: string;
@@ -25,18 +27,19 @@ export interface PlanDocument {
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
   /** An estimate of what the run sends to nodes and balancer if the cluster is healthy and no budget ends it. */
   readonly usual: { readonly requests: number; readonly completions: number };
-  /** More requests at most, where a failure has several explanations. */
+  /** The most additional requests that the run sends to decide between several explanations of a failure. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;
-  /** The budget is too small for every identity on every node: so many completions would be enough. Left out: it is not. */
+  /** The number of completions needed to test every identity on every node. It is present only if the budget is smaller. */
   readonly completionsForAll?: number;
-  /** Through which proxy each place would be asked; left out where none is declared. */
+  /** The HTTP proxy that would be used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;
-  /** Routes of which no declared identity may read the members: one request on one node goes first. */
+  /** Routes whose members no declared identity may read. To protect their providers, one trial request (the sentinel) goes to one node first. */
   readonly sentinelFirst: {
-    readonly routes: readonly string[] /** Whether a failed member shows although the answer is 200. */;
+    readonly routes: readonly string[];
+    /** Whether the run can detect that a member failed even if the response is 200. */
     readonly failoverShows: boolean;
   };
-  /** Checks that could not be planned. */
+  /** One message for each check that could not be planned. */
   readonly problems: readonly string[];
 }

@@ -8,10 +8,10 @@ import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-/** Money as it is written: no more digits than it needs. */
-const money = (amount: number): string => String(Number(amount.toFixed(6)));
+/** Formats an amount with at most 6 decimals and no trailing zeros. */
+const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
-const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
+const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 
 type PlannedCases = PlanDocument['cells'];
 
@@ -25,9 +25,10 @@ function usualText(cases: PlannedCases): string {
 function costText(cases: PlannedCases): string {
   const requests = sum(cases.map((testCase) => testCase.requests));
   const completions = sum(cases.map((testCase) => testCase.completions));
-  const spends = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
-  const most = requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${spends}; usually ${usualText(cases)}`;
-  return `${plural(cases.length, 'test case').padEnd(14)} ${most}`;
+  const completionsText = completions === 0 ? '' : `, ${plural(completions, 'completion')}`;
+  const boundText =
+    requests === 0 ? 'no extra requests' : `at most ${plural(requests, 'request')}${completionsText}; usually ${usualText(cases)}`;
+  return `${plural(cases.length, 'test case').padEnd(14)} ${boundText}`;
 }
 
 function checkLines({ cells }: PlanDocument): readonly string[] {
@@ -38,23 +39,27 @@ function checkLines({ cells }: PlanDocument): readonly string[] {
 
 /** The name of a spec comes last, because it may be long. */
 function specLines({ cells }: PlanDocument, all: boolean): readonly string[] {
-  const ofSpecs = cells.filter(({ spec }) => spec !== undefined);
-  const specs = [...groupedBy(ofSpecs, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
+  const specCases = cells.filter(({ spec }) => spec !== undefined);
+  const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
   if (specs.length === 0) return [];
   const shown = all ? specs : specs.slice(0, MAX_SPECS);
   const width = shown.reduce((widest, { cost }) => Math.max(widest, cost.length), 0);
-  const rest = shown.length === specs.length ? [] : [`  … and ${specs.length - shown.length} more; --all lists each`];
-  return [`${plural(specs.length, 'spec')}:`, ...shown.map(({ name, cost }) => `  ${cost.padEnd(width)}  ${oneLine(name)}`), ...rest];
+  const overflowNote = shown.length === specs.length ? [] : [`  … and ${specs.length - shown.length} more; --all lists each`];
+  return [
+    `${plural(specs.length, 'spec')}:`,
+    ...shown.map(({ name, cost }) => `  ${cost.padEnd(width)}  ${oneLine(name)}`),
+    ...overflowNote,
+  ];
 }
 
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
   cells.map(({ id, requests, completions }) => `  ${id}  ${requests}${completions === 0 ? '' : ` + ${plural(completions, 'completion')}`}`);
 
-function sentinelLine({ sentinelFirst: { routes, failoverShows } }: PlanDocument): readonly string[] {
+function unknownProvidersLine({ sentinelFirst: { routes, failoverShows } }: PlanDocument): readonly string[] {
   if (routes.length === 0) return [];
-  const shows = failoverShows ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
+  const failoverNote = failoverShows ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
   return [
-    `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, and no more after the first provider failure. ${shows}`,
+    `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, and no more after the first provider failure. ${failoverNote}`,
   ];
 }
 
@@ -65,27 +70,27 @@ const repeatsLine = ({ repeats: { requests } }: PlanDocument): readonly string[]
 
 function budgetLine({ budget, worstCase }: PlanDocument): string {
   if (budget === null) return 'no budget is declared';
-  const known = (['requests', 'completions', 'tokens', 'cost'] as const).flatMap((name) => {
-    const most = budget[name];
-    return most === undefined ? [] : [{ name, most, wanted: worstCase[name] ?? 0 }];
+  const limits = (['requests', 'completions', 'tokens', 'cost'] as const).flatMap((name) => {
+    const limit = budget[name];
+    return limit === undefined ? [] : [{ name, limit, needed: worstCase[name] ?? 0 }];
   });
-  const words = known.map(({ name, most }) => `${most} ${name}`).join(', ');
-  const short = known.filter(({ most, wanted }) => wanted > most).map(({ name }) => name);
-  const tail = short.length === 0 ? 'the plan fits' : `the plan may need more ${short.join(' and ')}: the rest is skipped`;
+  const words = limits.map(({ name, limit }) => `${limit} ${name}`).join(', ');
+  const exceeded = limits.filter(({ limit, needed }) => needed > limit).map(({ name }) => name);
+  const tail = exceeded.length === 0 ? 'the plan fits' : `the plan may need more ${exceeded.join(' and ')}: the rest is skipped`;
   return `budget: ${words}; ${tail}`;
 }
 
-const spreadLine = ({ completionsForAll }: PlanDocument): readonly string[] =>
+const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly string[] =>
   completionsForAll === undefined
     ? []
     : [`On each node only one identity calls each route: for all identities, set budget: { completions: ${completionsForAll} } or more.`];
 
-/** The plan for a person. Ends with a newline. */
+/** Renders the dry run (`--plan`) for a terminal: what a run would send, by check and in total. The text ends with a newline. */
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
   const width = Math.min(120, Math.max(60, options.width ?? 100));
   const { worstCase } = document;
-  const cost = worstCase.cost === undefined ? '' : `, cost ${money(worstCase.cost)}`;
+  const cost = worstCase.cost === undefined ? '' : `, cost ${formatMoney(worstCase.cost)}`;
   const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
   const total = `${plural(document.cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
@@ -103,9 +108,9 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       assumed,
       `allowed: ${allowed}`,
       budgetLine(document),
-      ...spreadLine(document),
+      ...identityBudgetLine(document),
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
-      ...sentinelLine(document),
+      ...unknownProvidersLine(document),
       ...repeatsLine(document),
       'The upper bound includes store commands, every retry after a failure, and 16 members in each rotation. Nothing was sent.',
     ]

@@ -23,7 +23,7 @@ test('a pipe gets the worst case only, without escapes', () => {
   expect(text).not.toContain('\u001b');
 });
 
-test('a terminal gets a line that moves, is no wider than it, and is gone at the end', () => {
+test('a terminal gets a status line that fits its width and is cleared at the end', () => {
   const text = follow(true);
   const frames = text.split('\r\u001b[2K');
   expect(frames.some((frame) => frame.startsWith('1 sent'))).toBe(true);
@@ -40,7 +40,7 @@ test('a terminal gets an early finding on one line, which the report replaces', 
   expect(written.at(-1)).toBe('\u001b[1A\u001b[2K');
 });
 
-test('an early finding that the end lacks does not vanish in silence', () => {
+test('an early finding that is not among the final ones is reported as revised', () => {
   const written: string[] = [];
   const progress = createProgress({ write: (text) => written.push(text) });
   const [kept, lost] = [aFinding({ id: 'kept' }), aFinding({ id: 'lost', title: 'n2 does not respond' })];
@@ -50,7 +50,7 @@ test('an early finding that the end lacks does not vanish in silence', () => {
   expect(written.slice(2)).toEqual(['revised by later responses: n2 does not respond\n']);
 });
 
-test('a store that refuses connections is named at once, and once', () => {
+test('a store that refuses connections is announced immediately, and only once', () => {
   const written: string[] = [];
   const progress = createProgress({ write: (text) => written.push(text) });
   const outcome = { kind: 'unanswered', class: 'store-refused', message: 'connect ECONNREFUSED 127.0.0.1:6379' } as const;

@@ -6,23 +6,25 @@ import { oneLine } from './one-line.js';
 import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 
-/** Where progress goes: stderr, or a stand-in. */
+/** The stream that progress is written to, which is usually stderr. */
 export interface ProgressStream {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
   write(text: string): unknown;
 }
 
+/** Shows the progress of a run to the user. */
 export interface Progress {
   event(event: RunEvent): void;
-  /** A finding is certain. */
+  /** Announces a finding that is already certain, before the run ends. */
   finding(finding: Finding): void;
+  /** Announces that a request to these components has had no response for `seconds`. */
   waiting(components: readonly string[], seconds: number): void;
-  /** Writes a line that stays. */
+  /** Writes a permanent line. */
   note(text: string): void;
-  /** Says which early findings are not among the final ones, as when the cluster changed during the run. */
+  /** Reports the announced findings that are not among the final ones. This happens if the cluster changed during the run. */
   revise(final: readonly Finding[]): void;
-  /** Ends the moving line. On a terminal the early lines go too: the report takes their place. */
+  /** Clears the status line. On a terminal it also clears the announcements, because the report replaces them. */
   done(): void;
 }
 
@@ -32,13 +34,13 @@ const CLEAR_LINE_ABOVE = '\u001b[1A\u001b[2K';
 const MAX_EARLY_LINES = 10;
 const MAX_NAMES = 4;
 
-function soFar({ title, severity, evidence: { inside } }: Finding): string {
+function earlyFindingText({ title, severity, evidence: { inside } }: Finding): string {
   const counts = inside.failed === 0 ? '' : `, ${inside.failed} of ${plural(inside.of, 'test')} failed`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
 }
 
-/** The store that refused the connection of a probe. Its finding may have to wait for the time-outs of nodes that depend on it. */
-function refusedBy({ question, outcome }: Observation): string | undefined {
+/** Returns the store that refused a probe's connection. This is announced at once, because its finding may have to wait for nodes to time out. */
+function refusingStoreOf({ question, outcome }: Observation): string | undefined {
   if (outcome.kind !== 'unanswered' || !outcome.message.includes('ECONNREFUSED') || outcome.class !== 'store-refused') return undefined;
   if (question.kind === 'redis') return 'Redis';
   return question.kind === 'sql' ? 'MySQL' : undefined;
@@ -49,7 +51,7 @@ export interface MovingLine {
   clear(): void;
 }
 
-/** A line that is written over and over on a terminal, and nowhere else. */
+/** Creates a status line that is overwritten in place. It writes nothing unless `out` is a terminal. */
 export function movingLine(out: ProgressStream): MovingLine {
   const write = (text: string): void => {
     if (out.isTTY === true) out.write(`${CLEAR_LINE}${terminalText(text).slice(0, (out.columns || 80) - 1)}`);
@@ -57,19 +59,20 @@ export function movingLine(out: ProgressStream): MovingLine {
   return { show: write, clear: () => write('') };
 }
 
-/** The release and the worst case of the plan, findings as they become certain, and on a terminal a moving line. */
+/** Creates the progress display of a run. It prints the release, the plan's upper bound and early findings, and keeps a status line on a terminal. */
 export function createProgress(out: ProgressStream): Progress {
   let sent = 0;
   let completions = 0;
   const { show, clear } = movingLine(out);
-  const told: Finding[] = [];
+  const announcedFindings: Finding[] = [];
   let earlyLines = 0;
   const note = (text: string): void => {
     clear();
     out.write(terminalText(`${text}\n`));
     earlyLines = 0;
   };
-  const early = (text: string): void => {
+  // On a terminal an announcement is temporary, and `done` erases it. In a log it is permanent.
+  const announce = (text: string): void => {
     if (out.isTTY !== true) note(oneLine(text));
     else if (earlyLines < MAX_EARLY_LINES) {
       show(oneLine(text));
@@ -77,12 +80,12 @@ export function createProgress(out: ProgressStream): Progress {
       earlyLines += 1;
     }
   };
-  const refusing = new Set<string>();
-  const observed = (observation: Observation): void => {
-    const store = refusedBy(observation);
-    if (store !== undefined && !refusing.has(store)) {
-      refusing.add(store);
-      early(`seen: ${store} refused a connection`);
+  const announcedStores = new Set<string>();
+  const onObservation = (observation: Observation): void => {
+    const store = refusingStoreOf(observation);
+    if (store !== undefined && !announcedStores.has(store)) {
+      announcedStores.add(store);
+      announce(`seen: ${store} refused a connection`);
     }
     const { question: request, outcome } = observation;
     if (outcome.kind === 'withheld' || out.isTTY !== true) return;
@@ -93,24 +96,27 @@ export function createProgress(out: ProgressStream): Progress {
   return {
     note,
     finding(finding) {
-      told.push(finding);
-      early(soFar(finding));
+      announcedFindings.push(finding);
+      announce(earlyFindingText(finding));
     },
     waiting(components, seconds) {
       const more = components.length > MAX_NAMES ? ` and ${components.length - MAX_NAMES} more` : '';
-      early(`waiting: a request to ${components.slice(0, MAX_NAMES).join(', ')}${more} has had no response for ${seconds} s`);
+      announce(`waiting: a request to ${components.slice(0, MAX_NAMES).join(', ')}${more} has had no response for ${seconds} s`);
     },
     revise(final) {
       const kept = new Set(final.map(fingerprintOf));
-      for (const one of told) if (!kept.has(fingerprintOf(one))) note(`revised by later responses: ${oneLine(one.title)}`);
+      for (const finding of announcedFindings)
+        if (!kept.has(fingerprintOf(finding))) note(`revised by later responses: ${oneLine(finding.title)}`);
     },
     event(event) {
       if (event.type === 'planned') {
-        const { requests, completions: most } = event.worstCase;
-        note(`${plural(event.cells.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(most, 'completion')}`);
+        const { requests, completions: maxCompletions } = event.worstCase;
+        note(
+          `${plural(event.cells.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(maxCompletions, 'completion')}`,
+        );
       } else if (event.type === 'contract-decided') {
         note(event.why);
-      } else if (event.type === 'observed') observed(event.observation);
+      } else if (event.type === 'observed') onObservation(event.observation);
     },
     done() {
       clear();

@@ -1,16 +1,16 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { proxyUses } from '../cluster-file/proxy-for.js';
 
-/** How probes left this machine, for the document. */
+/** The HTTP proxy that the probes of a run used. */
 export interface ProxyDocument {
   readonly declaredBy: 'cluster file' | '--proxy';
-  /** `env`: the addresses are those of the environment's proxy variables. */
+  /** `env` means that the addresses come from the proxy variables of the environment. */
   readonly source: 'url' | 'env';
-  /** By place (`aisbf-1`, `balancer`, `neighbour:staging`): address of its proxy, without credentials; null: directly. */
+  /** The proxy address, without credentials, for each target (`aisbf-1`, `balancer`, `neighbour:staging`). It is null for a direct connection. */
   readonly places: { readonly [place: string]: string | null };
 }
 
-/** Undefined where no proxy is declared. */
+/** Builds the `proxy` field of the document. Returns undefined if no proxy is declared. */
 export function proxyDocument(cluster: Cluster): ProxyDocument | undefined {
   if (cluster.proxy === undefined) return undefined;
   const { by, source } = cluster.proxy;
@@ -21,19 +21,22 @@ export function proxyDocument(cluster: Cluster): ProxyDocument | undefined {
   };
 }
 
-/** Names in a line: so many at most. */
-const MAX = 8;
+const MAX_LISTED_TARGETS = 8;
 
-const named = (places: readonly string[]): string =>
-  places.length <= MAX ? places.join(', ') : `${places.slice(0, MAX).join(', ')} and ${places.length - MAX} more`;
+function listTargets(targets: readonly string[]): string {
+  if (targets.length <= MAX_LISTED_TARGETS) return targets.join(', ');
+  return `${targets.slice(0, MAX_LISTED_TARGETS).join(', ')} and ${targets.length - MAX_LISTED_TARGETS} more`;
+}
 
-/** `http://proxy:3128 (cluster file) for n1, n2; directly: n3`: which proxy is between us and whom. Holds no credentials. */
+/** Describes which proxy is used for which targets, such as `http://proxy:3128 (cluster file) for n1, n2; directly: n3`. It has no credentials. */
 export function proxyText({ declaredBy, source, places }: ProxyDocument): string {
-  const all = Object.entries(places);
-  const urls = [...new Set(all.flatMap(([, url]) => url ?? []))];
-  const direct = all.filter(([, url]) => url === null).map(([place]) => place);
-  const from = `${declaredBy}${source === 'env' ? (declaredBy === '--proxy' ? ' env' : ', env') : ''}`;
-  if (urls.length === 0) return `none of the declared (${from}) is for any address; directly: ${named(direct)}`;
-  const through = urls.map((one) => `${one} (${from}) for ${named(all.filter(([, url]) => url === one).map(([place]) => place))}`);
-  return `${through.join('; ')}${direct.length === 0 ? '' : `; directly: ${named(direct)}`}`;
+  const entries = Object.entries(places);
+  const targetsOf = (proxyUrl: string | null): string[] => entries.filter(([, url]) => url === proxyUrl).map(([target]) => target);
+  const urls = [...new Set(entries.flatMap(([, url]) => url ?? []))];
+  const direct = targetsOf(null);
+  const envSuffix = declaredBy === '--proxy' ? ' env' : ', env';
+  const origin = `${declaredBy}${source === 'env' ? envSuffix : ''}`;
+  if (urls.length === 0) return `none of the declared (${origin}) is for any address; directly: ${listTargets(direct)}`;
+  const proxied = urls.map((url) => `${url} (${origin}) for ${listTargets(targetsOf(url))}`);
+  return `${proxied.join('; ')}${direct.length === 0 ? '' : `; directly: ${listTargets(direct)}`}`;
 }

@@ -11,7 +11,7 @@ const document = buildDocument(
 );
 const assessment = { view, document, causes: new Map() };
 
-test.each(reportFormats)('%s has the id of its line, names the cause and holds no secret', async (format) => {
+test.each(reportFormats)('%s has the id under which it is registered, names the cause and holds no secret', async (format) => {
   const reporter = await loadReporter(format);
   const text = await reporter.render(assessment, { color: false, all: true });
   expect(reporter.id).toBe(format);

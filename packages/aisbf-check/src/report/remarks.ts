@@ -9,16 +9,17 @@ import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from './words.js';
 
+/** The most kinds of failed probes that one remark lists. */
 const MAX_KINDS = 2;
 
 function describeFailure({ question, outcome }: Observation): string {
   const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${readResponse(question, outcome).status}`;
   if (!('to' in question)) return `${result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
-  const place = destinationName(question.to);
-  if (question.kind === 'tls') return `${result} for a TLS handshake with ${place}`;
+  const target = destinationName(question.to);
+  if (question.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
   const { provider } = question.factors;
-  if (question.chat === undefined) return `${result} for ${question.method} ${question.path.split('?')[0]} on ${place}`;
-  return `${result} for a chat${provider === undefined ? '' : ` over ${provider}`} on ${place}`;
+  if (question.chat === undefined) return `${result} for ${question.method} ${question.path.split('?')[0]} on ${target}`;
+  return `${result} for a chat${provider === undefined ? '' : ` over ${provider}`} on ${target}`;
 }
 
 function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
@@ -42,7 +43,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     });
 }
 
-/** Returns sentences about what the run saw that is no finding and changes no result. */
+/** Returns the remarks of a run: sentences about failed probes and slow providers that are not findings and change no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),

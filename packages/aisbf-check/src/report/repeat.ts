@@ -6,7 +6,7 @@ import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-reque
 import { handshakeOf } from './handshake.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
-/** Each vantage point has its own addresses. */
+/** Returns the cluster as seen from the test case's vantage point, because each vantage point has its own addresses. */
 const clusterOf = ({ cell }: JudgedCase, view: RunView): Cluster =>
   (view.vantages?.find(({ vantage }) => vantage === cell.vantage) ?? view).ctx.cluster;
 
@@ -21,34 +21,36 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
       return redisCommandOf(request, cluster);
     case 'tls':
       return handshakeOf(request, cluster);
+    // A bracket and a convergence consist of several requests. The command repeats one that went to the test case's target.
     case 'bracket': {
-      const stimulus = request.stimuli.find((one) => sends(one, judged)) ?? request.stimuli[0];
+      const stimulus = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
       return stimulus === undefined ? undefined : curlOf(stimulus, cluster);
     }
     case 'convergence': {
       const sent = request.changes.flatMap(({ watchers }) => watchers.map(({ ask: send }) => send)).filter((step) => step.kind === 'http');
-      const own = sent.find((step) => sends(step, judged));
-      return own === undefined ? undefined : curlOf(own, cluster);
+      const toTarget = sent.find((step) => goesToTargetOf(step, judged));
+      return toTarget === undefined ? undefined : curlOf(toTarget, cluster);
     }
   }
 }
 
-const sends = ({ to }: HttpRequest | TlsRequest, { cell }: JudgedCase): boolean =>
+const goesToTargetOf = ({ to }: HttpRequest | TlsRequest, { cell }: JudgedCase): boolean =>
   cell.entry === 'balancer' ? to.kind === 'balancer' : to.kind === 'node' && to.id === cell.node;
 
+/** A lower rank is preferred: a request to the test case's target, then a composite probe, then any other request, then a store query. */
 const rank = (request: ProbeRequest, judged: JudgedCase): number => {
-  if (request.kind === 'http' || request.kind === 'tls') return sends(request, judged) ? 0 : 2;
+  if (request.kind === 'http' || request.kind === 'tls') return goesToTargetOf(request, judged) ? 0 : 2;
   return request.kind === 'bracket' || request.kind === 'convergence' ? 1 : 3;
 };
 
 /**
- * The one command that best repeats what a test case was judged on: a request to the test case's own node first, then any request, then the look
- * into a store. Undefined where nothing was asked (the test case was left out).
+ * Returns the command (curl, openssl, SQL or redis-cli) with which a user can repeat the most relevant request of a test case. Returns undefined if
+ * the test case sent nothing.
  */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
   const requests = judged.verdict.evidence.flatMap((key) => view.seen.get(key)?.question ?? []);
-  // Stable: among equals the result's own order stands, decisive evidence first.
-  // The step of a spec that failed may have gone to another node than the test's own.
+  // The sort is stable, so the deciding request stays first among those of equal rank.
+  // The requests of a spec are not sorted, because its failed step may have gone to a node other than the test's target.
   const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of ordered) {
     const command = commandOf(request, judged, view);

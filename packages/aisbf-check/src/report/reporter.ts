@@ -1,31 +1,31 @@
 import type { Assessment } from './assessment.js';
 
-/** Where a report goes: a stream, a service that takes such reports, a file, relative to the folder where the command runs, or an address. */
+/** Where a report is written: a stream, the format's own service, a file relative to the working directory, or a URL. */
 export type Destination = 'stdout' | 'stderr' | 'service' | { readonly file: string } | { readonly url: string };
 
-/** What a report may depend on beside the run. */
+/** The options that affect how a report is rendered. */
 export interface ReportContext {
   readonly color: boolean;
-  /** Columns of the terminal; undefined where it goes to none. */
+  /** The width of the terminal in columns. It is undefined if the report does not go to a terminal. */
   readonly width?: number | undefined;
-  /** Every failing test case with a command of its own. */
+  /** Lists every failed test case separately, with the command that repeats it. */
   readonly all: boolean;
   /** The working directory, relative to the root of the repository in a GitHub job. Annotations name files from that root. */
   readonly folderInRepository?: string | undefined;
-  /** Sections for a page that another package made, as HTML. */
+  /** Additional HTML sections that another package provides for the HTML report. */
   readonly sections?: readonly string[];
 }
 
-/** A report format. One file holds it, and one line of `registry.ts` names it. */
+/** A report format. Each format has its own file, and is listed in `registry.ts`. */
 export interface Reporter {
-  /** What `--report` calls it. */
+  /** The value of `--report` that selects it. */
   readonly id: string;
-  /** What it writes, for messages: 'JUnit report'. */
+  /** Its name in messages, such as 'JUnit report'. */
   readonly title: string;
-  /** Where it goes if nobody names a file. */
+  /** Its default destination, which applies if the user names no file. */
   readonly writesTo: Destination;
-  /** The whole text, with a newline at its end. Pure; some libraries give it as a promise. */
+  /** Returns the full text, ending with a newline. It has no side effects, but may return a promise because some libraries do. */
   render(assessment: Assessment, context: ReportContext): string | Promise<string>;
-  /** Of a format that goes to a service: sends it there, and says what was sent. Throws where that fails, with the reason. */
+  /** Sends the report to the format's service, and returns a message about what was sent. Throws if that fails. */
   send?(assessment: Assessment): Promise<string>;
 }

@@ -13,16 +13,16 @@ const expecting = (more: Partial<Route['expect']>): RunView =>
     cluster: { routes: healthy().started.cluster.routes.map((route) => ({ ...route, expect: { ...route.expect, ...more } })) },
   }).view;
 
-it('names contents until a route has a prompt of its own', () => {
+it('lists chat contents as untested until a route has a custom prompt', () => {
   expect(gapsOf(diagnosed(healthy()).view)).toEqual(['chat contents: routes[].expect.prompt']);
   expect(gapsOf(expecting({ prompt: 'Explain this code' }))).toEqual([]);
 });
 
-it('names streams where no route streams', () => {
+it('lists streams as untested if no route streams', () => {
   expect(gapsOf(expecting({ streaming: false }))).toContain('streams: routes[].expect.streaming');
 });
 
-it('names the entry where only one lacks a form', () => {
+it('names the entry if a kind of request is untested through only one', () => {
   const { view } = diagnosed(healthy());
   const observations = view.record.observations.filter(
     ({ question }) => !(question.factors.entry === 'balancer' && question.key.endsWith('gzip')),
@@ -30,7 +30,7 @@ it('names the entry where only one lacks a form', () => {
   expect(gapsOf({ ...view, record: { ...view.record, observations } })).toContain('gzip through the balancer: this run sent none');
 });
 
-it('does not list forms of chats where no chat is allowed', () => {
+it('does not list kinds of chat if no chat is allowed', () => {
   const edits = [instead(({ effect }) => effect !== 'read', { kind: 'withheld', because: 'effect-not-allowed', detail: '' })];
   expect(gapsOf(diagnosedRerun({ cluster: { allow: [] }, edits }).view)).toEqual([]);
 });

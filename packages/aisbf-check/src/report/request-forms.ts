@@ -8,47 +8,50 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { isNarrowed } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 
-/** One column of the table: what was sent to the nodes directly, or through the balancer. */
-interface Column {
+/** The requests that a run sent through one entry: directly to the nodes, or through the balancer. */
+interface Traffic {
   readonly view: RunView;
   readonly entry: 'direct' | 'balancer';
   readonly sent: readonly HttpRequest[];
 }
 
-/** One row: something in which the requests of applications differ, and on which a proxy's behaviour may depend. */
-interface Form {
+/** A kind of request that applications send and that a proxy may treat differently, such as a stream or a large body. */
+interface RequestForm {
   readonly area: string;
-  readonly isTested: (column: Column) => boolean;
-  /** False where a wider gap says it already: no chats at all, no database. */
-  readonly applies?: (column: Column) => boolean;
-  /** What the cluster file lacks for it, if anything. */
+  readonly isTested: (traffic: Traffic) => boolean;
+  /** Returns false if a wider gap is already reported, such as no chats at all or no database. */
+  readonly applies?: (traffic: Traffic) => boolean;
+  /** Returns the cluster file setting that is missing for this test, if any. */
   readonly lacks?: (view: RunView) => DeclarationName | false;
 }
 
 const anySent =
-  (fits: (request: HttpRequest) => boolean) =>
-  ({ sent }: Column): boolean =>
-    sent.some(fits);
+  (matches: (request: HttpRequest) => boolean) =>
+  ({ sent }: Traffic): boolean =>
+    sent.some(matches);
 const hasChats = anySent(({ chat }) => chat !== undefined);
 
 const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
   ctx.cluster.routes.flatMap(({ id, expect }) => (expect.prompt === undefined ? [] : id));
 
-function hasOwnContent({ view, entry }: Column): boolean {
+/** Whether a route with a user-defined prompt was evaluated through this entry. */
+function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
-  return casesOf(view, 'route-matrix').some((one) => one.cell.entry === entry && routes.has(one.cell.route) && judged(one));
+  return casesOf(view, 'route-matrix').some(
+    (testCase) => testCase.cell.entry === entry && routes.has(testCase.cell.route) && judged(testCase),
+  );
 }
 
-/** Around a single chat, or for direct ones before and after all of them. */
-const countsUsage = ({ view, entry }: Column): boolean =>
+/** Whether usage rows were counted. For the balancer, a bracket probe counts them around one chat. Direct chats may be counted before and after all of them. */
+const countsUsage = ({ view, entry }: Traffic): boolean =>
   view.record.observations.some(({ question: request, outcome }) => {
     if (outcome.kind !== 'answered') return false;
-    const isBalancers = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
+    const isThroughBalancer = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
     const reads = request.kind === 'bracket' ? request.before : [request];
-    return isBalancers === (entry === 'balancer') && reads.some((read) => read.kind === 'sql' && isUsageCount(read));
+    return isThroughBalancer === (entry === 'balancer') && reads.some((read) => read.kind === 'sql' && isUsageCount(read));
   });
 
-const FORMS: readonly Form[] = [
+const REQUEST_FORMS: readonly RequestForm[] = [
   {
     area: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
@@ -68,34 +71,39 @@ const FORMS: readonly Form[] = [
     applies: hasChats,
     lacks: (view) => casesOf(view, 'streaming').length === 0 && 'streaming',
   },
-  { area: 'chat contents', isTested: hasOwnContent, applies: hasChats, lacks: (view) => routesWithPrompt(view).length === 0 && 'prompt' },
+  {
+    area: 'chat contents',
+    isTested: testedCustomPrompt,
+    applies: hasChats,
+    lacks: (view) => routesWithPrompt(view).length === 0 && 'prompt',
+  },
   {
     area: 'usage rows',
     isTested: countsUsage,
-    applies: (column) => hasChats(column) && column.view.ctx.cluster.mysql !== undefined,
+    applies: (traffic) => hasChats(traffic) && traffic.view.ctx.cluster.mysql !== undefined,
     lacks: ({ ctx }) => completionRoute(ctx) === undefined && 'directRoute',
   },
 ];
 
-const PLACES = { direct: 'on the nodes', balancer: 'through the balancer' } as const;
+const ENTRY_LABELS = { direct: 'on the nodes', balancer: 'through the balancer' } as const;
 
-function columnOf(view: RunView, entry: Column['entry']): Column {
+function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
   const sent = view.record.observations.flatMap(({ question: request, outcome }) =>
     request.kind === 'http' && request.factors.entry === entry && outcome.kind !== 'withheld' ? request : [],
   );
   return { view, entry, sent };
 }
 
-/** The empty test cases of the table of forms by entry, read from what the run sent. A run that was narrowed on purpose does not list them. */
+/** Lists the kinds of request that the run did not send, directly or through the balancer. Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
   if (isNarrowed(view.record.started) || view.record.started.shard !== undefined) return [];
-  const columns = [columnOf(view, 'direct'), columnOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
-  return FORMS.flatMap(({ area, isTested, applies = () => true, lacks }) => {
-    const empty = columns.filter((column) => applies(column) && !isTested(column));
-    const [first] = empty;
+  const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
+  return REQUEST_FORMS.flatMap(({ area, isTested, applies = () => true, lacks }) => {
+    const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));
+    const [first] = untested;
     if (first === undefined) return [];
     const name = lacks?.(view);
     const { key, example } = name ? DECLARATIONS[name] : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
-    return { area: empty.length === columns.length ? area : `${area} ${PLACES[first.entry]}`, declare: key, example };
+    return { area: untested.length === usedEntries.length ? area : `${area} ${ENTRY_LABELS[first.entry]}`, declare: key, example };
   });
 }

@@ -16,7 +16,7 @@ const linesOf = (findings: Parameters<typeof buildDocument>[1]['findings']): rea
 const quiet = viewOf([judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine')]);
 
 describe('the short report, for a ticket', () => {
-  test('says cause, evidence, first check, next command and versions', () => {
+  test('shows cause, evidence, first check, next command and versions', () => {
     const lines = linesOf([aFinding()]);
     expect(lines[0]).toBe('ERROR n2 does not answer');
     expect(lines.some((line) => line.startsWith('evidence: '))).toBe(true);
@@ -25,21 +25,21 @@ describe('the short report, for a ticket', () => {
     expect(lines.at(-1)).toMatch(/^shop: aisbf-check .+, contract .+, release .+, exit code 1$/);
   });
 
-  test('says a count once, also where the first fact is that count', () => {
+  test('shows a count once, even if the first fact repeats it', () => {
     const evidence = { inside: { failed: 1, of: 1 }, outside: { failed: 0, of: 0 }, facts: ['1 of 1 test cases fails', 'n2: refused'] };
     const text = linesOf([aFinding({ evidence })]).join('\n');
     expect(text.match(/1 of 1 /g)).toHaveLength(1);
     expect(text).toContain('evidence: 1 of 1 test cases fails\nn2: refused');
   });
 
-  test('takes twelve lines at most, however many findings there are and whatever they say', () => {
+  test('has at most 12 lines, whatever the number and length of the findings', () => {
     const lines = linesOf(Array.from({ length: 30 }, (_, nth) => aFinding({ title: `finding\n${nth}` })));
     expect(lines).toHaveLength(12);
     expect(lines.filter((line) => line.startsWith('also error: finding'))).not.toEqual([]);
     expect(lines.some((line) => /^and \d+ more findings$/.test(line))).toBe(true);
   });
 
-  test('begins with the headline where nothing failed', () => {
+  test('begins with the headline if nothing failed', () => {
     const document = buildDocument(quiet, { findings: [], explained: new Set() }, options);
     expect(renderShort(quiet, document)).toMatch(/^PASS 1 test passed in 1 of 2 checks/);
   });

@@ -11,57 +11,64 @@ import { terminalText } from './terminal-text.js';
 import { truncationOf } from './truncation.js';
 import { plural } from './words.js';
 
-/** What a ticket takes: more is in the record. */
 const MAX_LINES = 12;
-const MAX_EVIDENCE = 3;
-/** A command is copied whole, so only what no command is as long as is cut. */
-const MAX = 2_000;
+const MAX_EVIDENCE_LINES = 3;
+/** The limit is high so that commands, which users copy, are not truncated. */
+const MAX_LINE_LENGTH = 2_000;
 
-/**
- * The result for pasting into a ticket, at most twelve lines: the first cause with its evidence, first check and next command, the titles of
- * the other findings, and the versions. Holds no secret, as nothing in a document does.
- */
-export function renderShort(view: RunView, document: Document): string {
-  const live = document.findings.filter(({ waived }) => waived === null);
-  const [first, ...others] = live;
-  const truncation = truncationOf(view);
-  const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
-  const { started, decided } = view.record;
-  const versions = `${document.cluster}: aisbf-check ${started.tool}, contract ${document.contract}, release ${decided?.release ?? 'unknown'}, ${started.at}${document.proxy === undefined ? '' : `, proxy ${proxyText(document.proxy)}`}, exit code ${document.exitCode}`;
-  const lead = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
-  const cause =
-    first === undefined
-      ? []
-      : [
-          `${first.severity.toUpperCase()}  ${first.title}`,
-          ...evidenceLines(first)
-            .slice(0, MAX_EVIDENCE)
-            .map((line, nth) => (nth === 0 ? `evidence: ${line}` : line)),
-          ...(first.specs === undefined ? [] : [`specs: ${explainedSpecLines(first).join('; ')}`]),
-          ...(first.changes === undefined ? [] : [`changed: ${changeLines(first.changes).join('; ')}`]),
-          ...(first.likely === undefined ? [] : [`likely: ${first.likely.map(({ cause }) => cause).join('; ')}`]),
-          `first check: ${first.firstCheck}`,
-          `next: ${first.next}`,
-        ];
-  const reproduce = first && reproduceCommand(first, document.record);
-  const record = document.record === null ? [] : [reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`];
-  const tail = [...record, versions];
-  const room = MAX_LINES - lead.length - cause.length - tail.length;
-  const also = others.length <= room ? others : others.slice(0, room - 1);
-  const hidden = others.length - also.length;
-  const lines = [
-    ...lead,
-    ...cause,
-    ...also.map(({ severity, title }) => `also ${severity}: ${title}`),
-    ...(hidden === 0 ? [] : [`and ${plural(hidden, 'more finding')}`]),
-    ...tail,
+function findingLines(finding: Document['findings'][number]): readonly string[] {
+  const evidence = evidenceLines(finding).slice(0, MAX_EVIDENCE_LINES);
+  return [
+    `${finding.severity.toUpperCase()}  ${finding.title}`,
+    ...evidence.map((line, index) => (index === 0 ? `evidence: ${line}` : line)),
+    ...(finding.specs === undefined ? [] : [`specs: ${explainedSpecLines(finding).join('; ')}`]),
+    ...(finding.changes === undefined ? [] : [`changed: ${changeLines(finding.changes).join('; ')}`]),
+    ...(finding.likely === undefined ? [] : [`likely: ${finding.likely.map(({ cause }) => cause).join('; ')}`]),
+    `first check: ${finding.firstCheck}`,
+    `next: ${finding.next}`,
   ];
-  const single = singleNodeOf(view);
-  if (single !== undefined) lines[0] = `${lines[0]} [${single.label}]`;
-  return terminalText(`${lines.map((line) => oneLine(line, MAX)).join('\n')}\n`);
 }
 
-/** The result for a ticket. */
+function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
+  const parts = [
+    `aisbf-check ${started.tool}`,
+    `contract ${document.contract}`,
+    `release ${decided?.release ?? 'unknown'}`,
+    started.at,
+    ...(document.proxy === undefined ? [] : [`proxy ${proxyText(document.proxy)}`]),
+    `exit code ${document.exitCode}`,
+  ];
+  return `${document.cluster}: ${parts.join(', ')}`;
+}
+
+/**
+ * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other findings, and the versions.
+ * Like the document that it is made from, it contains no secrets.
+ */
+export function renderShort(view: RunView, document: Document): string {
+  const [first, ...others] = document.findings.filter(({ waived }) => waived === null);
+  const truncation = truncationOf(view);
+  const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
+  const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
+  const details = first === undefined ? [] : findingLines(first);
+  const reproduce = first && reproduceCommand(first, document.record);
+  const record = document.record === null ? [] : [reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`];
+  const footer = [...record, versionsLine(view, document)];
+  const freeLines = MAX_LINES - header.length - details.length - footer.length;
+  const listed = others.length <= freeLines ? others : others.slice(0, freeLines - 1);
+  const hidden = others.length - listed.length;
+  const lines = [
+    ...header,
+    ...details,
+    ...listed.map(({ severity, title }) => `also ${severity}: ${title}`),
+    ...(hidden === 0 ? [] : [`and ${plural(hidden, 'more finding')}`]),
+    ...footer,
+  ];
+  const singleNode = singleNodeOf(view);
+  if (singleNode !== undefined) lines[0] = `${lines[0]} [${singleNode.label}]`;
+  return terminalText(`${lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n')}\n`);
+}
+
 export const shortReporter = {
   id: 'short',
   title: 'short report',

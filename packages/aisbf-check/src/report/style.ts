@@ -3,10 +3,10 @@ import type { Formatter } from 'picocolors/types.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { forOthersText } from './terminal-text.js';
 
-/** The colours of a report; every formatter is the identity where colour is off. */
+/** The colour functions of a report. If colour is off, they add no escape sequences. */
 export type Style = ReturnType<typeof pc.createColors>;
 
-/** Colour on: for a terminal. Off: for files, pipes and `NO_COLOR`. What is made with it goes through `terminalText`. */
+/** Creates the colour functions. They mark their escape sequences as trusted, so the finished text must be passed through `terminalText`. */
 export function styleOf(color: boolean): Style {
   const colors = pc.createColors(color);
   const { bold, dim, cyan, green, red, yellow } = colors;
@@ -21,14 +21,14 @@ export function styleOf(color: boolean): Style {
   };
 }
 
-/** The colour of a result. */
+/** Returns the colour function for a result status. */
 export const paintOf = (style: Style, status: ResultStatus): Formatter => {
   if (status === 'pass') return style.green;
   if (status === 'fail') return style.red;
   return status === 'unknown' ? style.yellow : style.dim;
 };
 
-/** Whether a stream takes colour: a terminal, and nobody said no (https://no-color.org: any value but the empty one counts). */
+/** Whether to use colour: the stream must be a capable terminal, and `NO_COLOR` must be unset or empty (https://no-color.org). */
 export function takesColor(stream: { readonly isTTY?: boolean | undefined }, env: Readonly<Record<string, string | undefined>>): boolean {
   return stream.isTTY === true && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb';
 }

@@ -13,18 +13,20 @@ import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-/** Why tests were skipped that nothing can be added for. After a failure they are mostly its consequence, and the grid counts them. */
+/** Explains skipped tests that no setting or permission would enable. A failed run omits this, because its skips mostly result from the failure. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const skipped = view.cells.filter((one) => one.verdict.status === 'not-evaluated' && !needsAddition(one) && !isSpecCase(one));
-  const unnamed = skipped.filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
-  const [check, ...others] = groupedBy(unnamed, ({ cell }) => cell.check).keys();
+  const skipped = view.cells.filter(
+    (testCase) => testCase.verdict.status === 'not-evaluated' && !needsAddition(testCase) && !isSpecCase(testCase),
+  );
+  const unreported = skipped.filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
+  const [check, ...others] = groupedBy(unreported, ({ cell }) => cell.check).keys();
   if (check === undefined) return '';
   const more = others.length === 0 ? '' : ` (also tests of ${others.join(', ')})`;
-  return `  ${style.dim('skipped'.padEnd(14))} ${wrap(`${check}: ${unnamed[0]?.verdict.reason}${more}`, width, 17)}`;
+  return `  ${style.dim('skipped'.padEnd(14))} ${wrap(`${check}: ${unreported[0]?.verdict.reason}${more}`, width, 17)}`;
 }
 
-/** Checks that are not simply passed or failed, and why. */
+/** Lists the checks that neither passed nor failed, with their reasons. */
 export function renderOpenChecks({ checks }: Document, style: Style, width: number): string {
   const lines = checks.flatMap(({ id, verdict, reason }) =>
     reason === null ? [] : [`  ${style.dim(verdict.padEnd(14))} ${wrap(`${id}: ${reason}`, width, 17)}`],
@@ -32,7 +34,7 @@ export function renderOpenChecks({ checks }: Document, style: Style, width: numb
   return lines.join('\n');
 }
 
-/** Whoever reads on must know what was in between. */
+/** Names the HTTP proxy, because it may have affected the results below. */
 export const renderProxy = ({ proxy }: Document, style: Style, width: number): string =>
   proxy === undefined ? '' : `${style.dim('proxy')}  ${wrap(proxyText(proxy), width, 7)}`;
 
@@ -41,7 +43,7 @@ export function renderConvergence(view: RunView, style: Style): string {
   return tables.map(({ title, columns, rows }) => `  ${style.bold(title)}\n${plainTable(columns, rows)}`).join('\n\n');
 }
 
-/** Test cases that pass by a second answer: no finding, and nothing to hide. */
+/** Mentions the test cases that passed only on a retry. They produce no finding, but the user should know about them. */
 export function renderFlaky(view: RunView, style: Style, width: number): string {
   const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
   const [first] = flaky;
@@ -60,11 +62,11 @@ export function renderDrained(view: RunView): string {
   return drained.length === 0 ? '' : `  drained, not probed: ${drained.join(', ')}`;
 }
 
-/** Where nothing failed the headline says it. */
+/** Notes that the budget did not cover every identity on every node. Only a failed run needs this, because otherwise the headline says it. */
 export function renderSpread({ verdict, coverage }: Document, style: Style, width: number): string {
-  const spread = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
-  if (verdict !== 'fail' || spread === undefined) return '';
-  return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${spread.area}: ${spread.declare}; for all, ${spread.example}`, width, 17)}`;
+  const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
+  if (verdict !== 'fail' || gap === undefined) return '';
+  return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${gap.area}: ${gap.declare}; for all, ${gap.example}`, width, 17)}`;
 }
 
 export function renderFooter(view: RunView, document: Document): string {
@@ -72,13 +74,14 @@ export function renderFooter(view: RunView, document: Document): string {
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
   const { requests, completions } = spentBy(view.record);
   const spent = `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
-  const cut = ended?.interrupted === undefined ? '' : ` · ${ended.certain === undefined ? 'interrupted:' : 'ended'} ${ended.interrupted}`;
+  const interruption =
+    ended?.interrupted === undefined ? '' : ` · ${ended.certain === undefined ? 'interrupted:' : 'ended'} ${ended.interrupted}`;
   const nodes = plural(started.cluster.nodes.length, 'node');
   const record = document.record === null ? '' : `\nrecord ${document.record}`;
-  return `${document.cluster} · ${nodes} · contract ${document.contract} · ${spent}${cut} · exit code ${document.exitCode}${record}`;
+  return `${document.cluster} · ${nodes} · contract ${document.contract} · ${spent}${interruption} · exit code ${document.exitCode}${record}`;
 }
 
-/** What went wrong within the tool itself, never hidden behind a result. */
+/** Lists the errors of aisbf-check itself. They are shown whatever the result is. */
 export function renderProblems(view: RunView, style: Style, width: number): string {
   const problems = view.record.ended?.problems ?? [];
   // The lines after the first are statements to paste, which a line break would change.

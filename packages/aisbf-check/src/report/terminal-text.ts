@@ -2,34 +2,37 @@ import { randomInt } from 'node:crypto';
 
 const ESCAPE = '\u001b';
 /**
- * Parameters that no terminal knows, drawn anew in each process: they tell colours of ours from those that a text brings along. A terminal ignores them
- * where they reach it.
+ * A random prefix that marks our own colour codes, to distinguish them from escape sequences in untrusted text. It differs in each process, and consists
+ * of parameters that terminals ignore.
  */
-const OURS = `${randomInt(1000, 10_000)};${randomInt(1000, 10_000)};`;
-const OUR_COLOUR = `${ESCAPE}\\[${OURS}\\d+m`;
+const TRUST_MARKER = `${randomInt(1000, 10_000)};${randomInt(1000, 10_000)};`;
+const TRUSTED_COLOUR = `${ESCAPE}\\[${TRUST_MARKER}\\d+m`;
 
 /**
- * What a terminal acts on instead of showing it: control characters (ECMA-48, 5.2 and 5.3), but for tabs and line breaks, and what turns the direction of
- * text (Unicode Standard Annex 9, 2). Joiners stay, as names in some scripts need them.
+ * Matches a trusted colour code (group 1), a control character other than a tab or line feed (ECMA-48, 5.2 and 5.3), or a mark that changes the direction
+ * of text (Unicode Standard Annex 9, 2). Joiners are not matched, because names in some scripts need them.
  */
-const ACTED_ON = new RegExp(`(${OUR_COLOUR})|(?![\\n\\t])\\p{Cc}|[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069\\ufeff]`, 'gu');
+const CONTROLS = new RegExp(`(${TRUSTED_COLOUR})|(?![\\n\\t])\\p{Cc}|[\\u061c\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069\\ufeff]`, 'gu');
 
-const withoutControls = (text: string): string => text.replace(ACTED_ON, (_, ours: string | undefined) => ours ?? '');
+const stripUntrustedControls = (text: string): string => text.replace(CONTROLS, (_, trusted: string | undefined) => trusted ?? '');
 
-/** A formatter of colours for texts that others wrote, whose own escape sequences it takes out. */
+const addMarkers = (text: string): string => text.replaceAll(new RegExp(`${ESCAPE}\\[(\\d+m)`, 'g'), `${ESCAPE}[${TRUST_MARKER}$1`);
+
+const removeMarkers = (text: string): string => text.replaceAll(`${ESCAPE}[${TRUST_MARKER}`, `${ESCAPE}[`);
+
+/** Wraps a colour function so that it strips untrusted escape sequences from its input, and marks the remaining colour codes as trusted. */
 export const forOthersText =
   (format: (text: string) => string) =>
-  (text: string | number | null | undefined): string =>
-    format(withoutOurMark(withoutControls(String(text)))).replaceAll(new RegExp(`${ESCAPE}\\[(\\d+m)`, 'g'), `${ESCAPE}[${OURS}$1`);
-
-const withoutOurMark = (text: string): string => text.replaceAll(`${ESCAPE}[${OURS}`, `${ESCAPE}[`);
+  (text: string | number | null | undefined): string => {
+    const safe = removeMarkers(stripUntrustedControls(String(text)));
+    return addMarkers(format(safe));
+  };
 
 /**
- * A text as a terminal or the log of a pipeline shows it: the one door for everything that is printed for people. Colours are those of `styleOf`. No
- * line begins with a workflow command, which the runner of GitHub Actions would carry out
- * (https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands).
+ * Makes text safe for a terminal or a CI log. Everything that is printed for people passes through it. It keeps only the colours of `styleOf`, and breaks
+ * up workflow commands, which GitHub Actions would execute (https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands).
  */
 export const terminalText = (text: string): string =>
-  withoutOurMark(withoutControls(text))
+  removeMarkers(stripUntrustedControls(text))
     .replace(/^(\s*):(?=:)/gm, '$1: ')
     .replaceAll('##[', '## [');

@@ -26,19 +26,19 @@ const sickDiagnosis = {
 };
 
 describe('the terminal report', () => {
-  test('of a sick cluster', async () => {
+  test('shows a failing cluster', async () => {
     const text = renderTerminal(sick, buildDocument(sick, sickDiagnosis, options), { color: false });
     await expect(text).toMatchFileSnapshot('../../../../fixtures/golden/terminal-sick.exit-1.txt');
   });
 
-  test('of a healthy cluster', async () => {
+  test('shows a healthy cluster', async () => {
     const view = viewOf([health('n1', true), health('n2', true)], observations);
     const own = { ...options, checks: [aCheck('node-health')] };
     const text = renderTerminal(view, buildDocument(view, { findings: [], explained: new Set() }, own), { color: false });
     await expect(text).toMatchFileSnapshot('../../../../fixtures/golden/terminal-healthy.exit-0.txt');
   });
 
-  test('says which passes took a second answer', () => {
+  test('names the tests that passed only on a retry', () => {
     const [one, two] = [health('n1', true), health('n2', true)].map((testCase) => ({
       ...testCase,
       verdict: { ...testCase.verdict, flaky: true },
@@ -49,12 +49,12 @@ describe('the terminal report', () => {
     expect(text).toContain('  flaky          node-health/n1/-/-/-/-: it answers (and 1 more like it)');
   });
 
-  test('leads with the cause', () => {
+  test('begins with the cause', () => {
     const text = renderTerminal(sick, buildDocument(sick, sickDiagnosis, options), { color: false });
     expect(text.split('\n')[0]).toBe('ERROR  n2 does not answer');
   });
 
-  test('shows no escape without colour, some with it, and never a secret', () => {
+  test('has escape sequences only with colour, and never a secret', () => {
     const document = buildDocument(sick, sickDiagnosis, options);
     const colourOn = '\u001b[';
     expect(renderTerminal(sick, document, { color: false })).not.toContain(colourOn);
@@ -62,7 +62,7 @@ describe('the terminal report', () => {
     expect(renderTerminal(sick, document, { color: false, all: true })).not.toContain(CANARY);
   });
 
-  test('groups what failed alike, and shows each cell with its own command when asked to', () => {
+  test('groups similar failures, and shows each test case with its command with --all', () => {
     const document = buildDocument(sick, sickDiagnosis, options);
     const grouped = renderTerminal(sick, document, { color: false });
     const all = renderTerminal(sick, document, { color: false, all: true });
@@ -71,7 +71,7 @@ describe('the terminal report', () => {
     expect(all.match(/curl /g)).toHaveLength(3);
   });
 
-  test('keeps to its width but for commands, also with many nodes', () => {
+  test('stays within its width except for commands, even with many nodes', () => {
     const nodes = Array.from({ length: 30 }, (_, at) => `a-node-with-a-long-name-${at}`);
     const view = viewOf(nodes.map((node) => judged({ check: 'node-health', node }, 'pass', 'fine')));
     const wide = { ...view, ctx: { ...view.ctx, cluster: { ...view.ctx.cluster, nodes: nodes.map((id) => ({ id, url: 'http://x' })) } } };
@@ -137,7 +137,7 @@ test.each([
   ['one node only', 'x-backend-id', ['1', '2', '3', '4']],
   ['one node only', 'x-upstream-time', ['1', '2', '1', '2']],
   ['balancer only', 'x-upstream', ['a', 'b', 'a', 'b']],
-])('the first line says "%s" of a single address whose %s is %j', (said, header, values) => {
+])('the first line says "%s" for a single address whose %s is %j', (said, header, values) => {
   const responses = values.map((value) => {
     const answer = { kind: 'http', status: 200, headers: { [header]: value }, body: '', truncated: false, headersMs: 1 } as const;
     return { ...observed(httpRequest('n1')), outcome: { kind: 'answered', answer } as const };

@@ -31,9 +31,9 @@ import { wrap } from './wrap.js';
 
 export interface TerminalOptions {
   readonly color: boolean;
-  /** Columns of the terminal; kept between 60 and 120. Default 100. */
+  /** The width of the terminal in columns, clamped to the range 60 to 120. The default is 100. */
   readonly width?: number | undefined;
-  /** Every check, and every failed test with its command. Default: what fits on a screen. */
+  /** Shows every check, and every failed test with its command. By default the report is shortened to fit on one screen. */
   readonly all?: boolean | undefined;
 }
 
@@ -45,21 +45,24 @@ interface Report {
   readonly width: number;
 }
 
-/** How much of each part is shown. */
+/** How much of each section is shown. */
 interface Detail {
-  /** Findings in full, and findings with more than their title. */
+  /** The number of findings that are shown in full. */
   readonly full: number;
+  /** The number of findings that are shown with more than their title. */
   readonly brief: number;
   readonly gridRows: number;
+  /** The number of failed tests that are shown as examples. */
   readonly examples: number;
+  /** The number of lines that suggest settings with which the run would test more. */
   readonly additions: number;
 }
 
-const ALL = Number.POSITIVE_INFINITY;
-const MAX_DETAIL: Detail = { full: ALL, brief: ALL, gridRows: 12, examples: 2, additions: 6 };
+const UNLIMITED = Number.POSITIVE_INFINITY;
+const MAX_DETAIL: Detail = { full: UNLIMITED, brief: UNLIMITED, gridRows: 12, examples: 2, additions: 6 };
 
-/** What gives way, in this order, until the report fits on a screen. The title of a finding never does. */
-const CUTS: readonly Partial<Detail>[] = [
+/** These reductions are applied in order until the report fits on a screen. The titles of findings are always shown. */
+const REDUCTIONS: readonly Partial<Detail>[] = [
   { examples: 0 },
   { additions: 1 },
   { gridRows: 5 },
@@ -70,32 +73,42 @@ const CUTS: readonly Partial<Detail>[] = [
   { brief: 1 },
 ];
 
-/** A screen of 40, less the two lines of progress above the report. */
+/** A screen has 40 rows, of which the progress lines above the report take 2. */
 const MAX_ROWS = 38;
 
-const PAINT = { PASS: 'green', WARN: 'yellow', INCONCLUSIVE: 'yellow', PART: 'yellow', INCOMPLETE: 'yellow', TRUNCATED: 'yellow' } as const;
+const HEADLINE_COLORS = {
+  PASS: 'green',
+  WARN: 'yellow',
+  INCONCLUSIVE: 'yellow',
+  PART: 'yellow',
+  INCOMPLETE: 'yellow',
+  TRUNCATED: 'yellow',
+} as const;
 
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
 const blocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
-/** The result and the findings. Of a record that was cut off nothing else is as important. */
+/** Renders the headline and the findings. If the record is truncated, the headline says that instead of the result. */
 function renderResult({ view, document, style, width }: Report, { full, brief }: Detail): string {
   const truncation = truncationOf(view);
   const headline = truncation === undefined ? headlineOf(document, true) : ({ word: 'TRUNCATED', text: truncation } as const);
-  const single = singleNodeOf(view);
-  const label = single === undefined || truncation !== undefined ? '' : `[${single.label}] `;
+  const singleNode = singleNodeOf(view);
+  const label = singleNode === undefined || truncation !== undefined ? '' : `[${singleNode.label}] `;
   const findings = document.findings
     .toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null))
-    .map((finding, at) => (at === 0 && headline === undefined ? { ...finding, title: `${label}${finding.title}` } : finding));
+    .map((finding, index) => (index === 0 && headline === undefined ? { ...finding, title: `${label}${finding.title}` } : finding));
+  // All findings have the same `reproduce` command, so it is shown only once.
   const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
   return blocks(
     headline === undefined
       ? ''
-      : `${style[PAINT[headline.word]](style.bold(headline.word))}  ${wrap(`${label}${headline.text}`, width, headline.word.length + 2)}`,
+      : `${style[HEADLINE_COLORS[headline.word]](style.bold(headline.word))}  ${wrap(`${label}${headline.text}`, width, headline.word.length + 2)}`,
     renderProxy(document, style, width),
     ...findings
       .slice(0, brief)
-      .map((one, at) => renderFinding(one, { style, width, record: one === reproducible ? document.record : null, brief: at >= full })),
+      .map((finding, index) =>
+        renderFinding(finding, { style, width, record: finding === reproducible ? document.record : null, brief: index >= full }),
+      ),
     lines(...findings.slice(brief).map((finding) => findingHeadline(finding, style, width))),
   );
 }
@@ -110,10 +123,10 @@ const renderNotes = ({ view, document, style, width }: Report): string =>
   );
 
 function renderEnd({ view, document, additions, style, width }: Report): string {
-  const single = singleNodeOf(view);
+  const singleNode = singleNodeOf(view);
   const hasPassed = document.verdict === 'pass' && document.shard === undefined && document.truncated === undefined;
   return lines(
-    single === undefined ? '' : `${style.yellow('note')}  ${wrap(single.advice, width, 6)}`,
+    singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 6)}`,
     hasPassed ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
     style.dim(renderFooter(view, document)),
   );
@@ -129,9 +142,10 @@ const renderSpecs = (report: Report, all: boolean): string =>
 function renderScreen(report: Report, detail: Detail, specs = ''): string {
   const { view, document, additions, style, width } = report;
   const results = lines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
+  const joinSections = document.findings.length === 0 && specs === '' ? lines : blocks;
   return blocks(
-    (document.findings.length === 0 && specs === '' ? lines : blocks)(renderResult(report, detail), specs, results),
-    rowsOf(specs, width) > MAX_ROWS / 2 ? renderReminder(report) : '',
+    joinSections(renderResult(report, detail), specs, results),
+    countScreenRows(specs, width) > MAX_ROWS / 2 ? renderReminder(report) : '',
     lines(
       renderSkipped(view, document, style, width),
       renderNotes(report),
@@ -141,18 +155,19 @@ function renderScreen(report: Report, detail: Detail, specs = ''): string {
   );
 }
 
-/** Rows on the screen: the terminal breaks a long command. */
-const rowsOf = (text: string, width: number): number =>
+/** Counts the screen rows that a text takes, including those that the terminal adds when it wraps a long command. */
+const countScreenRows = (text: string, width: number): number =>
   stripVTControlCharacters(text)
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
-/** Specs and a comparison do not count against the screen: whoever runs them wants to see them. */
-function renderFitting(report: Report, detail = MAX_DETAIL, [cut, ...later] = CUTS): string {
+/** Renders the report with less and less detail until it fits on a screen. Specs and a comparison are added afterwards, and do not count towards that limit. */
+function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...laterReductions] = REDUCTIONS): string {
   const text = renderScreen(report, detail);
-  if (cut !== undefined && rowsOf(text, report.width) > MAX_ROWS) return renderFitting(report, { ...detail, ...cut }, later);
-  const unlimited = blocks(renderComparison(report), report.document.specs === undefined ? '' : renderSpecs(report, false));
-  return unlimited === '' ? text : renderScreen(report, detail, unlimited);
+  if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
+    return renderFitting(report, { ...detail, ...reduction }, laterReductions);
+  const extraSections = blocks(renderComparison(report), report.document.specs === undefined ? '' : renderSpecs(report, false));
+  return extraSections === '' ? text : renderScreen(report, detail, extraSections);
 }
 
 function renderAll(report: Report): string {
@@ -164,7 +179,7 @@ function renderAll(report: Report): string {
     renderComparison(report),
     specs,
     lines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
-    lines(...additionLines(additions, ALL, width)),
+    lines(...additionLines(additions, UNLIMITED, width)),
     lines(renderOpenChecks(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
@@ -173,14 +188,13 @@ function renderAll(report: Report): string {
   );
 }
 
-/** The report for a person: the result or the cause first, then the grid, then what would test more. Ends with a newline. */
+/** Renders the default text report: the result and the findings, the table of checks by node, and suggestions to test more. The text ends with a newline. */
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
   const width = Math.min(120, Math.max(60, options.width ?? 100));
   const report = { view, document, additions: additionsOf(view), style: styleOf(options.color), width };
   return terminalText(`${options.all === true ? renderAll(report) : renderFitting(report)}\n`);
 }
 
-/** The report for a person. */
 export const textReporter = {
   id: 'text',
   title: 'report',

@@ -2,24 +2,24 @@ import { sumBy } from 'es-toolkit';
 import type { RunRecord } from '../record/events.js';
 import { criticalPath, type Step } from './critical-path.js';
 
-/** Where the time of a run went, in milliseconds. */
+/** A breakdown of a run's duration, in milliseconds. */
 export interface Timing {
   readonly durationMs: number;
-  /** The longest chain of probes that had to wait for each other, with the waits that these declare: no run that sends them can be shorter. */
+  /** The duration of the longest chain of probes that had to wait for each other, including their declared pauses. The run cannot be shorter. */
   readonly criticalPathMs: number;
-  /** Of it: probes that got no response. */
+  /** The part of the critical path that was spent on probes that got no response. */
   readonly unansweredMs: number;
-  /** Of it: waits that probes declare. */
+  /** The part of the critical path that was spent in pauses that probes declare. */
   readonly pausesMs: number;
-  /** Between its probes, on this machine. */
+  /** The time spent on this machine between the probes of the critical path. */
   readonly betweenMs: number;
 }
 
-/** How long a probe waited by its own declaration before it was sent. */
+/** Returns how much of the gap before a probe was its declared pause. */
 const pauseOf = ({ observation: { question }, gapMs }: Step): number =>
   Math.min(gapMs, question.kind === 'http' ? (question.pauseMs ?? 0) : 0);
 
-/** The sums of a run, and its critical path. */
+/** Computes the timing of a run, and the critical path that it is based on. */
 export function timingOf({ observations, ended }: RunRecord): Timing & { readonly path: readonly Step[] } {
   const path = criticalPath(observations);
   const last = path.at(-1)?.observation;

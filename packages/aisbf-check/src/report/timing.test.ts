@@ -22,7 +22,7 @@ const run = [
   probe('third', 1_500, 40),
 ];
 
-test('the critical path is what the end had to wait for', () => {
+test('the critical path is the chain of probes that the end of the run waited for', () => {
   expect(criticalPath(run).map(({ observation: { question }, gapMs }) => [question.key, gapMs])).toEqual([
     ['first', 10],
     ['second', 10],
@@ -31,7 +31,7 @@ test('the critical path is what the end had to wait for', () => {
   expect(criticalPath([])).toEqual([]);
 });
 
-test('the sums are those of the path, and the longest probes are listed in the order of time', () => {
+test('the totals follow the critical path, and the longest probes are listed in time order', () => {
   const view = viewOf([], run);
   const ended = { type: 'run-ended', at: '', durationMs: 1_600, spent: { requests: 5, completions: 0 } } as const;
   const document = buildDocument(view, { findings: [aFinding()], explained: new Set() }, { checks: [aCheck('node-health')], record: null });

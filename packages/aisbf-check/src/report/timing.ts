@@ -7,37 +7,39 @@ import type { Reporter } from './reporter.js';
 import { terminalText } from './terminal-text.js';
 import { type Timing, timingOf } from './timing-of.js';
 
-/** So many steps are listed, the longest. */
+/** The report lists only this many of the longest steps. */
 const MAX_STEPS = 12;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(8);
 
 const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered';
 
-/** Keys end with a digest that says nothing to a person. */
+/** Returns the key of a probe without its trailing digest. */
 const nameOf = ({ question }: Observation): string => question.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
-const WHY = [
+const WAIT_REASONS = [
   ['phaseMs', 'for probes that come before it'],
   ['lockMs', 'for probes that must not run beside it'],
   ['limitMs', 'for its turn'],
 ] as const satisfies readonly (readonly [keyof Waited, string])[];
 
-/** What a probe waited for longest before it was sent. */
-function whyOf({ waited }: Observation): string {
+/** Describes the longest of a probe's waits before it was sent. */
+function longestWaitText({ waited }: Observation): string {
   if (waited === undefined) return '';
-  const longest = maxBy(WHY, ([reason]) => waited[reason]);
-  return longest === undefined ? '' : `waited ${(waited[longest[0]] / 1000).toFixed(1)} s ${longest[1]}`;
+  const longest = maxBy(WAIT_REASONS, ([field]) => waited[field]);
+  if (longest === undefined) return '';
+  const [field, reason] = longest;
+  return `waited ${(waited[field] / 1000).toFixed(1)} s ${reason}`;
 }
 
-const partsOf = ({ criticalPathMs, unansweredMs, pausesMs, betweenMs }: Timing): readonly (readonly [number, string])[] => [
+const breakdownOf = ({ criticalPathMs, unansweredMs, pausesMs, betweenMs }: Timing): readonly (readonly [number, string])[] => [
   [criticalPathMs - unansweredMs - pausesMs, 'waiting for responses'],
   [unansweredMs, 'waiting for probes that got no response'],
   [pausesMs, 'declared waits before a probe'],
   [betweenMs, 'between probes, on this machine'],
 ];
 
-/** Where the time of a run went: totals, then the probes of its critical path that took longest. */
+/** Renders where the time of a run went: the totals, followed by the slowest probes of its critical path. */
 export function renderTiming({ record }: RunView, document: Document): string {
   const { path, ...timing } = timingOf(record);
   const title = document.findings[0]?.title ?? headlineOf(document)?.text ?? '';
@@ -45,13 +47,13 @@ export function renderTiming({ record }: RunView, document: Document): string {
   const cpuMs = record.ended?.observer?.cpuMs;
   return [
     `${seconds(timing.durationMs)}  ${document.cluster}: ${title}`,
-    ...partsOf(timing).flatMap(([ms, what]) => (ms === 0 ? [] : [`${seconds(ms)}  ${what}`])),
+    ...breakdownOf(timing).flatMap(([ms, label]) => (ms === 0 ? [] : [`${seconds(ms)}  ${label}`])),
     ...(cpuMs === undefined ? [] : [`${seconds(cpuMs)}  processor time of aisbf-check`]),
     '',
     `The critical path has ${path.length} probes, each sent after the one before it ended. The longest, in order:`,
     ...path.flatMap((step) => {
       const { observation } = step;
-      const notes = [isUnanswered(observation) ? 'no response' : '', whyOf(observation)].filter((note) => note !== '');
+      const notes = [isUnanswered(observation) ? 'no response' : '', longestWaitText(observation)].filter((note) => note !== '');
       const note = notes.length === 0 ? '' : `  (${notes.join('; ')})`;
       return longest.has(step)
         ? [`${seconds(observation.durationMs)}  at ${(observation.atMs / 1000).toFixed(1)} s  ${nameOf(observation)}${note}`]
@@ -61,7 +63,6 @@ export function renderTiming({ record }: RunView, document: Document): string {
   ].join('\n');
 }
 
-/** For anyone who wants faster runs. */
 export const timingReporter = {
   id: 'timing',
   title: 'timing',

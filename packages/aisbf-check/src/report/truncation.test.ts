@@ -17,7 +17,7 @@ const documentOf = (view: typeof whole) => buildDocument(view, { findings: [aFin
 
 const SAID = 'The run record has no end: the run was killed. 1 of 2 test cases has no result.';
 
-test('every report of a record without an end says so first, also where a failure was found', () => {
+test('every report of a truncated record says so first, even if a failure was found', () => {
   const document = documentOf(cut);
   expect(renderTerminal(cut, document, { color: false, width: 120 }).split('\n')[0]).toBe(`TRUNCATED  ${SAID}`);
   expect(renderShort(cut, document).split('\n')[0]).toBe(`TRUNCATED ${SAID}`);
@@ -25,7 +25,7 @@ test('every report of a record without an end says so first, also where a failur
   expect(documentSchema.parse(document).truncated).toBe(true);
 });
 
-test('and that of a whole one does not', () => {
+test('the report of a complete record does not mention truncation', () => {
   expect('truncated' in documentOf(whole)).toBe(false);
   expect(renderTerminal(whole, documentOf(whole), { color: false })).not.toContain('TRUNCATED');
 });

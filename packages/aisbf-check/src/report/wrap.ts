@@ -1,15 +1,15 @@
 import { runnable } from '../model/runnable.js';
 
 /**
- * Breaks text at spaces so that no line is longer than `width` characters where that can be helped; a longer word stands alone on its line,
- * unbroken, so that it can still be copied. Lines after the first are indented by `indent` spaces.
+ * Wraps text at spaces to `width` columns. A longer word gets its own line and is not broken, so that it can be copied. Lines after the first are
+ * indented by `indent` spaces. `runnable` first adapts the aisbf-check commands in the text to how the program was started.
  */
 export function wrap(text: string, width: number, indent = 0): string {
-  const room = Math.max(20, width - indent);
+  const lineWidth = Math.max(20, width - indent);
   const lines: string[] = [];
   let line = '';
   for (const word of runnable(text).split(/\s+/)) {
-    if (line !== '' && line.length + 1 + word.length > room) {
+    if (line !== '' && line.length + 1 + word.length > lineWidth) {
       lines.push(line);
       line = word;
     } else {

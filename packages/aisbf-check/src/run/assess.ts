@@ -23,18 +23,18 @@ import { withExplainedSpecs } from '../report/specs/explained-specs.js';
 export type { Assessment } from '../report/assessment.js';
 
 export interface AssessOptions {
-  /** For the expiry dates of waivers. */
+  /** The current date, which decides whether a waiver has expired. */
   readonly now: Date;
   readonly recordPath?: string | undefined;
-  /** The lowest severity that fails the run; default `error`. */
+  /** The lowest severity that fails the run. The default is `error`. */
   readonly failOn?: 'error' | 'warning' | undefined;
-  /** A run whose findings are known: they fail nothing. */
+  /** An earlier run. Findings that it also has are listed, but do not fail this run. */
   readonly baseline?: Baseline | undefined;
-  /** Default: all. What no rule names is left to the general attribution. */
+  /** The diagnosis rules to apply. The default is all of them. Failures that no rule explains are attributed statistically. */
   readonly rules?: readonly Rule[] | undefined;
 }
 
-function byCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
+function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
   const map = new Map<CaseId, readonly Finding[]>();
   for (const { finding, cells } of causes) for (const id of cells) map.set(id, [...(map.get(id) ?? []), finding]);
   return map;
@@ -42,36 +42,40 @@ function byCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[
 
 type FullDiagnosis = ReturnType<typeof diagnoseFully>;
 
-/** Of a run that ended at its first finding, the others are guesses from half of the evidence. All stay if this version names one differently. */
-function onlyCertain(found: FullDiagnosis, certain: readonly string[] = []): FullDiagnosis {
-  const findings = found.findings.filter((finding) => certain.includes(fingerprintOf(finding)));
-  if (certain.length === 0 || findings.length < certain.length) return found;
-  return { ...found, findings, causes: found.causes.filter(({ finding }) => findings.includes(finding)) };
+/**
+ * For a run that stopped at its first certain finding, drops the other findings, because they rest on incomplete evidence. `certain` holds the
+ * fingerprints from the record. If this version no longer produces one of them, all findings are kept.
+ */
+function keepCertainFindings(diagnosis: FullDiagnosis, certain: readonly string[] = []): FullDiagnosis {
+  const findings = diagnosis.findings.filter((finding) => certain.includes(fingerprintOf(finding)));
+  if (certain.length === 0 || findings.length < certain.length) return diagnosis;
+  return { ...diagnosis, findings, causes: diagnosis.causes.filter(({ finding }) => findings.includes(finding)) };
 }
 
-/** Differences have their own way to be accepted, so neither waivers nor a baseline apply to these findings. */
+/** Adds the findings of `gate --against`. Waivers and the baseline do not apply to them, because differences are accepted in `acceptedDifferences`. */
 function withComparisonFindings(findings: readonly Finding[], comparison: Comparison | undefined, started: RunStarted): readonly Finding[] {
   if (comparison === undefined) return findings;
   return [...findings, ...comparisonFindings(comparison, started)].toSorted((a, b) => severityRank(b.severity) - severityRank(a.severity));
 }
 
-/** Judges and diagnoses a record. Pure: the same record, checks and day give the same document. */
-export function assess(record: RunRecord, given: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
-  return assessWith(record, given.map(todaysCheck), options, new Map());
+/** Evaluates the test cases of a run record and diagnoses the failures. It sends nothing, and the same record, checks and date give the same document. */
+export function assess(record: RunRecord, checks: readonly (Check | EarlierCheck)[], options: AssessOptions): Assessment {
+  return assessWith(record, checks.map(todaysCheck), options, new Map());
 }
 
-/** @param known results that need not be worked out again */
+/** Works like `assess`, but reuses `knownResults` instead of evaluating those test cases again. */
 export function assessWith(
   record: RunRecord,
   checks: readonly Check[],
   options: AssessOptions,
-  known: ReadonlyMap<CaseId, TestResult>,
+  knownResults: ReadonlyMap<CaseId, TestResult>,
 ): Assessment {
-  const view = { ...judgeRecord(record, checks, contractOf, known), checks };
-  const certain = onlyCertain(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
-  const found = withExplainedSpecs(certain, view);
+  const view = { ...judgeRecord(record, checks, contractOf, knownResults), checks };
+  const certain = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
+  const withSpecs = withExplainedSpecs(certain, view);
   const { baseline } = options;
-  const diagnosis = baseline === undefined ? found : { ...found, findings: applyBaseline(found.findings, baseline, options.now) };
+  const diagnosis =
+    baseline === undefined ? withSpecs : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now) };
   const { compared, cluster } = record.started;
   const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
@@ -80,10 +84,10 @@ export function assessWith(
     { ...diagnosis, findings },
     { checks, record: options.recordPath ?? null, failOn: options.failOn ?? 'error', comparison },
   );
-  return { view, document, causes: byCase(diagnosis.causes) };
+  return { view, document, causes: findingsByCase(diagnosis.causes) };
 }
 
-/** The same for a stored run that others are compared with: by the waivers that held on its day. */
+/** Assesses a stored run with the waivers that were valid when it started. This is used for runs that others are compared with. */
 export const assessOnItsDay = (
   record: RunRecord,
   checks: readonly (Check | EarlierCheck)[],

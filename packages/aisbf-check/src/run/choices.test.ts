@@ -26,7 +26,7 @@ interface Choice {
   readonly checks: readonly string[];
   readonly edits: () => readonly Edit[];
   readonly declare: (cluster: Cluster) => Partial<Cluster>;
-  /** What a run says without the declaration. */
+  /** What a run reports if the setting is not declared. */
   readonly undeclared: { readonly finding: string; readonly key: string; readonly exitCode: number };
   readonly notTested: string;
   /** The ids of test cases that prove nothing in such a cluster. */
@@ -89,7 +89,7 @@ describe.each(CHOICES)('$name', (choice) => {
     expect(assessed(choice).document).toMatchObject({ exitCode, findings: [{ id: finding, firstCheck: expect.stringContaining(key) }] });
   });
 
-  it('ends with 0 and says what was not tested, if it is declared', () => {
+  it('exits 0 and says what was not tested, if it is declared', () => {
     const { document, view } = assessed(choice, choice.declare);
     expect(document).toMatchObject({ exitCode: 0, findings: [] });
     expect(document.coverage.notCovered.map(({ area }) => area)).toContain(choice.notTested);
@@ -105,7 +105,7 @@ it('a cluster without authentication is not told to add a user', () => {
   expect(labelsFor({ identities: [], authentication: false })).toEqual([]);
 });
 
-it('more workers than declared end with 1', () => {
+it('exits 1 if a node has more workers than declared', () => {
   expect(assessed(WORKERS, (cluster) => declareWorkers(cluster, 1)).document).toMatchObject({
     exitCode: 1,
     findings: [{ id: 'node-has-several-processes', severity: 'error' }],

@@ -5,17 +5,18 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 
 /**
- * The results of a whole run in which nothing went wrong; else none. Every other run is judged once more from its record, so that it says of a
- * failure exactly what `judge` will. That takes all test cases together: one that waits for the others sees what they were sent.
+ * Returns the live results of a complete run without failures, so that they can be reused. Otherwise it returns an empty map, and all test cases are
+ * evaluated again from the record, so that the run reports exactly what `aisbf-check judge` will. They cannot be evaluated again one by one, because
+ * some test cases read the responses of others.
  */
 export function greenResults(
   { planned, ended }: RunRecord,
   checks: readonly Check[],
   results: ReadonlyMap<CaseId, TestResult>,
 ): ReadonlyMap<CaseId, TestResult> {
-  const isWhole = ended !== undefined && ended.interrupted === undefined && results.size === planned?.cells.length;
-  // Checks of one's own may read more than their responses.
-  const areOurs = checks.every((check) => allChecks.includes(check));
-  const isGreen = [...results.values()].every(({ status }) => status !== 'fail' && status !== 'unknown');
-  return isWhole && areOurs && isGreen ? results : new Map();
+  const isComplete = ended !== undefined && ended.interrupted === undefined && results.size === planned?.cells.length;
+  // A custom check may depend on more than its responses.
+  const areBuiltIn = checks.every((check) => allChecks.includes(check));
+  const hasNoFailures = [...results.values()].every(({ status }) => status !== 'fail' && status !== 'unknown');
+  return isComplete && areBuiltIn && hasNoFailures ? results : new Map();
 }

@@ -1,7 +1,7 @@
 import { Leftovers, type TestDataEvent } from '../model/test-data.js';
 import { terminalText } from '../report/terminal-text.js';
 
-/** Prints the test data that stays in a cluster: when it is disposed, or when the process exits or crashes before that. */
+/** Tracks the test data that a run writes to a cluster. It prints what was not cleaned up when it is disposed, or earlier if the process exits or crashes. */
 export class LeftoverReporter implements Disposable {
   readonly #leftovers = new Leftovers();
 

@@ -5,16 +5,17 @@ import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
 import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';
 
-/** What probes and judges, loaded when a run begins. */
+/** This module bundles the code that sends probes and evaluates them. `runChecks` loads it lazily, when a run begins. */
 
 export { run } from '../probe/run.js';
 export { assessWith } from './assess.js';
 export { EarlyFindings } from './early/early-findings.js';
 
-/** Names the test cases of these checks whose repeat would tell most about the cause. */
+/** Creates the callback that picks which test cases to repeat after a failure: those whose result would best distinguish the possible causes. */
 export const repeatsAmong =
   (checks: readonly Check[], allow: readonly Allowance[]): ChooseRepeats =>
-  (soFar, results, most) =>
-    [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown')
-      ? casesToRepeat(judgeRecord(soFar, checks, contractOf, results), checks, { most, allow })
-      : [];
+  (recordSoFar, results, limit) => {
+    const hasFailures = [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
+    if (!hasFailures) return [];
+    return casesToRepeat(judgeRecord(recordSoFar, checks, contractOf, results), checks, { most: limit, allow });
+  };

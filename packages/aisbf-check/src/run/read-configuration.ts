@@ -59,7 +59,7 @@ const configuration = defineCheck({
   },
 });
 
-/** Reads the configuration of a cluster. It has no permission for a side effect, whatever the cluster file allows. */
+/** Reads a snapshot of a cluster's configuration, for `gate --against`. It never causes a side effect, whatever the cluster file allows. */
 export async function readConfiguration(
   cluster: Cluster,
   options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,

@@ -30,35 +30,35 @@ import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { greenResults } from './green-results.js';
 
 export interface RunChecksOptions {
-  /** A loaded cluster, or the path of a cluster file. Left out: `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder. */
+  /** A loaded cluster, or the path of a cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml` in the current folder. */
   readonly cluster?: Cluster | string | undefined;
-  /** Where the cluster file's `${NAME}`s come from; default the process's own. */
+  /** The variables that replace `${NAME}` in the cluster file. The default is `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Default: all checks of this package, and those in `checks` beside the cluster file where a file is named. */
+  /** The checks to run. The default is all built-in checks, plus the custom ones in the `checks` folder next to the cluster file. */
   readonly checks?: readonly (Check | EarlierCheck)[] | undefined;
-  /** Ids of checks that the cluster has and `checks` lacks: the record says that the run was narrowed. */
+  /** The ids of available checks that `checks` omits. If there are any, the record marks the run as narrowed. */
   readonly skipped?: readonly string[] | undefined;
-  /** Allowed beside what the cluster file allows. */
+  /** Permissions for side effects, in addition to those that the cluster file allows. */
   readonly allow?: readonly Allowance[] | undefined;
   /**
-   * The HTTP proxy of probes, before that of the cluster file: `env` (HTTP_PROXY, HTTPS_PROXY, NO_PROXY of `env`), `none`, or an address in
-   * which a password is a `${NAME}`. Left out: the file's; where it declares none, probes go directly whatever the environment says.
+   * The HTTP proxy for probes, which overrides that of the cluster file. It is `env` (use HTTP_PROXY, HTTPS_PROXY and NO_PROXY), `none`, or a URL
+   * whose password is written as `${NAME}`. If neither this option nor the file declares a proxy, probes connect directly and ignore those variables.
    */
   readonly proxy?: string | undefined;
-  /** Unique prompts and row names come from it; default a random one. */
+  /** The seed from which unique prompts and row names are derived. The default is random. */
   readonly seed?: string | undefined;
   /**
-   * The part of the run to make, where several machines share it: `{ index: 1, of: 3 }`. All need the same `seed`. Its record is to be merged with those of the
-   * others: a part alone names no cause.
+   * The shard to run if several machines share the work, such as `{ index: 1, of: 3 }`. All shards need the same `seed`. A single shard reports no
+   * root cause, so their records must be merged.
    */
   readonly shard?: ShardOf | undefined;
-  /** The place that it is probed from, to merge its record with those of other places. */
+  /** The name of the vantage point that probes the cluster. It labels this record when it is merged with those of other vantage points. */
   readonly vantage?: string | undefined;
-  /** Name of the record whose failed test cases are repeated: in a history such runs stand apart. */
+  /** The name of the record whose failed test cases this run repeats. A history keeps such runs apart from regular ones. */
   readonly replayOf?: string | undefined;
   /**
-   * Where a failure has several explanations, test cases are judged again to tell which one is right, with at most 48 requests. Left out: those
-   * that only read; true: also those that use what is allowed; false: none.
+   * If a failure has several explanations, the run repeats test cases to decide between them, with at most 48 requests. By default it repeats only
+   * read-only test cases. `true` also repeats those with allowed side effects, and `false` repeats none.
    */
   readonly disambiguate?: boolean | undefined;
   /** Narrows the run to test cases of these nodes. */
@@ -73,37 +73,38 @@ export interface RunChecksOptions {
   readonly tags?: readonly string[] | undefined;
   /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
   readonly failedProviders?: readonly FailedCall[] | undefined;
-  /** Path of the run record to write; left out: none is written. */
+  /** The path to write the run record to. By default no record is written. */
   readonly record?: string | undefined;
+  /** The lowest severity that fails the run. The default is `error`. */
   readonly failOn?: 'error' | 'warning' | undefined;
-  /** A run whose findings are known: they stay listed and fail nothing. */
+  /** An earlier run. Findings that it also has are listed, but do not fail this run. */
   readonly baseline?: Baseline | undefined;
-  /** What `gate --against` read of this cluster and its reference. Their differences are part of the result. */
+  /** The configurations that `gate --against` read from this cluster and its reference. Their differences are part of the result. */
   readonly compared?: ComparedClusters | undefined;
-  /** Ends the run early as `signal` does, after so many milliseconds; what is left is skipped with that reason. Left out: never. */
+  /** Aborts the run after this many milliseconds, as `signal` does. The remaining test cases are skipped. By default there is no limit. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the run early: what was put in is taken out again, and what was seen is judged. */
+  /** Aborts the run. Test data is still cleaned up, and the responses received so far are evaluated. */
   readonly signal?: AbortSignal | undefined;
-  /** Told where the record cannot be written any more: the run goes on without it. Left out: the run ends with that error. */
+  /** Called if writing the record fails, after which the run continues without it. Without this callback, the run throws that error. */
   readonly onRecordLost?: ((error: Error) => void) | undefined;
-  /** Told of what is probably a mistake in the cluster file, such as an unknown id below `require`, which leaves the run inconclusive. */
+  /** Called for each likely mistake in the cluster file, such as an unknown id in `require`, which makes the run inconclusive. */
   readonly onWarning?: ((text: string) => void) | undefined;
-  /** Told of every event as it happens. */
+  /** Called for every event of the run as it happens. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
   /**
-   * Told of the result of each test case as soon as there is one. What the diagnosis finds may still change it: a late response says nothing of a
-   * node if this machine was busy.
+   * Called as soon as a test case has a result. The final result may still differ: for example, a slow response does not count against a node if
+   * this machine was overloaded.
    */
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
-  /** Told of each finding that is certain before the run ends, once; not of waived ones. Its counts are those of that moment. */
+  /** Called once for each finding that becomes certain before the run ends, unless it is waived. Its counts reflect the run at that moment. */
   readonly onFinding?: ((finding: Finding) => void) | undefined;
-  /** Told once of each component that leaves a read without a response for some seconds. That is no finding yet. */
+  /** Called once for each component that has not responded to a read for several seconds. This is not yet a finding. */
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
-  /** Told before test data is written to the cluster, and when it is removed or left behind; always with the statement that removes it. */
+  /** Called before test data is written to the cluster, and when it is removed or left behind. Each event has the statement that removes the data. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
-  /** Ends the run at the first certain finding that fails it. A shard names no cause, so it runs to its end. */
+  /** Stops the run at the first certain finding that fails it. A shard ignores this option, because it reports no findings of its own. */
   readonly first?: boolean | undefined;
-  /** When it is, for the record and for the expiry dates of waivers. Default: now. */
+  /** The time that is written to the record, and that decides whether a waiver has expired. The default is the current time. */
   readonly now?: Date | undefined;
 }
 
@@ -111,44 +112,45 @@ export interface RunChecksResult extends Assessment {
   readonly recordPath?: string | undefined;
 }
 
-/** What a run is about. */
+/** The cluster to test, and the checks to run against it. */
 export interface Subject {
   readonly cluster: Cluster;
   readonly checks: readonly Check[];
 }
 
-/** The cluster with what the caller allows and declares, and the checks to run over it. */
+/** Loads the cluster and its checks, and applies the caller's permissions and proxy to the cluster. */
 export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const { cluster, allow, proxy, env = process.env, onWarning } = options;
   const checks = options.checks?.map(todaysCheck);
-  const sent = (declared: Cluster): Cluster => allowing(withProxy(declared, proxy, env), allow);
-  if (typeof cluster === 'object') return { cluster: sent(cluster), checks: checks ?? allChecks };
+  const applyOptions = (declared: Cluster): Cluster => allowing(withProxy(declared, proxy, env), allow);
+  if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
   const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
-  // Which checks there are besides these is not known where a caller brings some: what `require` names is told by the result then.
-  const known = checks === undefined ? await checksFor(file) : undefined;
+  // If the caller passes checks, the full list is not loaded. Unknown ids in `require` are then reported in the result instead of as a warning.
+  const availableChecks = checks === undefined ? await checksFor(file) : undefined;
   const loaded = await loadCluster(
     file,
     { ...env },
-    known?.map(({ id }) => id),
+    availableChecks?.map(({ id }) => id),
     (problem) => onWarning?.(placed(problem, file)),
   );
-  if (loaded.specs !== undefined && known?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true)
+  const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;
+  if (loaded.specs !== undefined && hasCustomSpecsCheck)
     throw new OwnCheckError(
       file,
       `the id ${SPECS_CHECK} of your own check is needed for the specs that this file names`,
       'give the check another id',
     );
-  const named = cluster === undefined ? loaded : { ...loaded, file: cluster };
-  return { cluster: sent(named), checks: checks ?? known ?? allChecks };
+  const withFilePath = cluster === undefined ? loaded : { ...loaded, file: cluster };
+  return { cluster: applyOptions(withFilePath), checks: checks ?? availableChecks ?? allChecks };
 }
 
-/** The cluster with what the caller allows added to what its file allows. */
+/** Returns the cluster with additional permissions. */
 export const allowing = (cluster: Cluster, allow: readonly Allowance[] = []): Cluster => ({
   ...cluster,
   allow: [...new Set([...cluster.allow, ...allow])],
 });
 
-/** What the run was narrowed to, for the record: it says what is required of the result. */
+/** Returns the filters that narrow the run, or undefined for a full run. The record stores them, because they decide which results are required. */
 export function selectionOf(options: RunChecksOptions): Selection | undefined {
   const { cluster, checks, skipped = [], nodes, routes, identities } = options;
   const loaded = typeof cluster === 'object' ? cluster : undefined;
@@ -156,36 +158,36 @@ export function selectionOf(options: RunChecksOptions): Selection | undefined {
   const hasAll = checks === undefined || (skipped.length === 0 && allChecks.every((one) => checks.includes(one)));
   const selectedChecks = hasAll ? undefined : checks.map(({ id }) => id);
   const check = spec === undefined ? selectedChecks : checksOfSpecs(loaded, spec);
-  const wanted = Object.entries({ check, node: nodes, route: routes, identity: identities, spec });
-  const fields = wanted.flatMap(([name, ids]) => (ids === undefined ? [] : [[name, ids] as const]));
+  const filters = Object.entries({ check, node: nodes, route: routes, identity: identities, spec });
+  const fields = filters.flatMap(([name, ids]) => (ids === undefined ? [] : [[name, ids] as const]));
   return fields.length === 0 ? undefined : Object.fromEntries(fields);
 }
 
 function recordOf(events: readonly RunEvent[], path: string | undefined): RunRecord {
-  const only = <T extends RunEvent['type']>(type: T) =>
+  const eventsOfType = <T extends RunEvent['type']>(type: T) =>
     events.filter((event): event is Extract<RunEvent, { type: T }> => event.type === type);
-  const [started] = only('run-started');
+  const [started] = eventsOfType('run-started');
   if (started === undefined)
     throw new Error('Failed to run the checks: the run did not start. Please report this with the output of --debug.');
-  const [decided] = only('contract-decided');
-  const [planned] = only('planned');
-  const repeated = only('repeated');
-  const [ended] = only('run-ended');
+  const [decided] = eventsOfType('contract-decided');
+  const [planned] = eventsOfType('planned');
+  const repeated = eventsOfType('repeated');
+  const [ended] = eventsOfType('run-ended');
   return {
     started,
-    observations: only('observed').map(({ observation }) => observation),
+    observations: eventsOfType('observed').map(({ observation }) => observation),
     ...omitUndefined({ path, decided, planned }),
     ...(repeated.length === 0 ? {} : { repeated }),
     ...omitUndefined({ ended }),
   };
 }
 
-type Loaded = typeof import('./probe-and-judge.js');
+type RunModule = typeof import('./probe-and-judge.js');
 
-/** What to repeat follows from all failures, and a part of a run knows its own only. */
-const repeats = ({ disambiguate, shard }: RunChecksOptions): boolean => disambiguate ?? shard === undefined;
+/** By default a shard repeats no test cases, because choosing them needs the failures of the entire run. */
+const shouldRepeat = ({ disambiguate, shard }: RunChecksOptions): boolean => disambiguate ?? shard === undefined;
 
-/** Adds the required ids that no check has. Which checks exist is known only if the caller names the skipped ones. */
+/** Adds to the start event the ids in `require` that match no check. The full list of checks is known only if the caller passes `skipped`. */
 function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunEvent {
   if (event.type !== 'run-started' || skipped === undefined) return event;
   const known = [...event.checks.map(({ id }) => id), ...skipped];
@@ -196,21 +198,22 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
 const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent =>
   event.type === 'run-started' && compared !== undefined ? { ...event, compared } : event;
 
+/** Adds to the end event the fingerprints of the findings at which the run stopped early. */
 const withCertain = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
-/** Runs the checks and writes the record as it happens. */
+/** Runs the checks, and writes each event to the record as it happens. */
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
-  { run, repeatsAmong, EarlyFindings }: Loaded,
+  { run, repeatsAmong, EarlyFindings }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
-  using kept = new KeptRecord(options);
+  using recordFile = new KeptRecord(options);
   const selection = selectionOf({ ...options, cluster });
-  const looksEarly = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
-  const early = looksEarly ? new EarlyFindings(checks, options) : undefined;
+  const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
+  const early = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
   const runOptions = {
     ...omitUndefined({
       now: options.now,
@@ -225,36 +228,37 @@ async function recordRun(
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
     interim: early,
-    ...(repeats(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
+    ...(shouldRepeat(options) ? { chooseRepeats: repeatsAmong(checks, options.disambiguate ? cluster.allow : []) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
-  for await (const happened of run(cluster, checks, runOptions)) {
-    const event = withCertain(withUnknownChecks(withCompared(happened, options), options), early?.endedWith);
-    kept.write(event);
+  for await (const rawEvent of run(cluster, checks, runOptions)) {
+    const annotated = withUnknownChecks(withCompared(rawEvent, options), options);
+    const event = withCertain(annotated, early?.endedWith);
+    recordFile.write(event);
     events.push(event);
     options.onEvent?.(event);
   }
-  return recordOf(events, kept.path);
+  return recordOf(events, recordFile.path);
 }
 
 /**
- * Asks a cluster everything that the checks want to know, judges the answers and says what is to blame.
- * @throws {ClusterFileError} where the cluster file cannot be used
- * @throws {ProxyOptionError} where `proxy` is none
- * @throws {OwnCheckError} where a check of one's own cannot be used
+ * Probes a cluster, evaluates the responses and diagnoses the failures. This is the library equivalent of `aisbf-check diagnose`.
+ * @throws {ClusterFileError} if the cluster file is missing or invalid
+ * @throws {ProxyOptionError} if `proxy` is invalid
+ * @throws {OwnCheckError} if a custom check cannot be loaded or is invalid
  */
 export async function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
   const subject = await subjectOf(options);
-  // Half of all code, which a plan does without. Not while responses are timed: to load it takes a tenth of a second.
-  const loaded = await import('./probe-and-judge.js');
+  // This is half of the code, and a dry run does not need it. Loading it takes 0.1 s, so it must happen before any response is timed.
+  const runModule = await import('./probe-and-judge.js');
   const results = new Map<CaseId, TestResult>();
   const onJudged = (testCase: TestCase, result: TestResult): void => {
     results.set(caseId(testCase), result);
     options.onJudged?.(testCase, result);
   };
-  const record = await recordRun(subject, { ...options, onJudged }, loaded);
+  const record = await recordRun(subject, { ...options, onJudged }, runModule);
   const { now = new Date(), failOn, baseline } = options;
-  const known = greenResults(record, subject.checks, results);
-  const assessment = loaded.assessWith(record, subject.checks, { now, recordPath: record.path, failOn, baseline }, known);
+  const knownResults = greenResults(record, subject.checks, results);
+  const assessment = runModule.assessWith(record, subject.checks, { now, recordPath: record.path, failOn, baseline }, knownResults);
   return { ...assessment, recordPath: record.path };
 }

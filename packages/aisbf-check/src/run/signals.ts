@@ -6,17 +6,17 @@ const DUPLICATE_WINDOW_MS = 750;
 export interface SignalHandlers {
   /** Called once, at the first signal. */
   onFirst(signal: NodeJS.Signals): void;
-  /** Called when the user insists: at SIGQUIT, or at a later SIGINT or SIGTERM that is no duplicate of the first signal. */
+  /** Called when the user forces the exit: on SIGQUIT, or on a later SIGINT or SIGTERM that is not a duplicate of the first signal. */
   onForce(): void;
 }
 
-/** Keeps signals from ending the process until the result is disposed. */
+/** Intercepts termination signals, so that a run can clean up before the process ends. Dispose the result to stop intercepting them. */
 export function listenForSignals({ onFirst, onForce }: SignalHandlers): Disposable {
   let state: 'waiting' | 'ignoring-duplicates' | 'forceable' = 'waiting';
   let isDisposed = false;
 
   function listener(signal: NodeJS.Signals): void {
-    // A closed terminal is no request to hurry, and nobody could read what was left.
+    // SIGHUP never forces the exit: the terminal is closed, so the user could not read which test data was left behind.
     if (signal === 'SIGQUIT' || (state === 'forceable' && signal !== 'SIGHUP')) onForce();
     if (state !== 'waiting') return;
     state = 'ignoring-duplicates';

@@ -19,25 +19,25 @@ export interface AllureLabel {
   readonly value: string;
 }
 
-/** What one judged test case is in Allure. */
+/** One evaluated test case, in the form of an Allure test result. */
 export interface AllureCase {
-  /** For a person: what the test case shows, then its id. */
+  /** The display name: what the test case verifies, followed by its id. */
   readonly name: string;
   readonly status: 'passed' | 'failed' | 'broken' | 'skipped';
-  /** Why, in one sentence; absent where it passed. */
+  /** The reason for the status, in one sentence. It is absent if the test case passed. */
   readonly message?: string;
   readonly trace?: string;
   readonly flaky: boolean;
-  /** The CellId. */
+  /** The id of the test case. */
   readonly historyId: string;
-  /** The same within its cluster, so that two clusters can stand on one page. */
+  /** The id prefixed with the cluster's name, so that one report can show two clusters. */
   readonly testCaseId: string;
   readonly titlePath: readonly string[];
   readonly description: string;
   readonly labels: readonly AllureLabel[];
-  /** All of them excluded from the history's identity, which is the CellId alone. */
+  /** Allure must exclude all parameters when it matches a test with its history, which uses `historyId` alone. */
   readonly parameters: readonly AllureLabel[];
-  /** Milliseconds since 1970: when the decisive request was asked, and answered. */
+  /** When the request that decided the result started and ended, in milliseconds since the epoch. */
   readonly start: number;
   readonly stop: number;
 }
@@ -45,29 +45,28 @@ export interface AllureCase {
 export interface AllureInput {
   readonly view: RunView;
   readonly checks: readonly Check[];
-  /** What explains a test case. */
+  /** The findings that explain each test case, by its id. */
   readonly causes: ReadonlyMap<string, readonly Finding[]>;
-  /** The run record, as the command line names it. */
+  /** The path of the run record, as given on the command line. */
   readonly record?: string | null;
 }
 
-const STATUS_OF: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, AllureCase['status']>> = {
+const ALLURE_STATUS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, AllureCase['status']>> = {
   pass: 'passed',
   fail: 'failed',
   unknown: 'broken',
   'not-evaluated': 'skipped',
 };
 
-/** Allure has names of its own for how bad something is. */
-const SEVERITY_OF: Readonly<Record<Severity, string>> = { critical: 'critical', error: 'normal', warning: 'minor' };
+const ALLURE_SEVERITY: Readonly<Record<Severity, string>> = { critical: 'critical', error: 'normal', warning: 'minor' };
 
-const present = (pairs: readonly (readonly [string, string | undefined])[]): readonly AllureLabel[] =>
+const nonEmptyLabels = (pairs: readonly (readonly [string, string | undefined])[]): readonly AllureLabel[] =>
   pairs.flatMap(([name, value]) => (value === undefined || value === '' ? [] : [{ name, value }]));
 
-const placeOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? 'balancer' : (cell.node ?? 'cluster'));
+const targetNameOf = ({ cell }: JudgedCase): string => (cell.entry === 'balancer' ? 'balancer' : (cell.node ?? 'cluster'));
 
 function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
-  return present([
+  return nonEmptyLabels([
     ['node', cell.node ?? factors.node],
     ['identity', cell.identity ?? factors.identity],
     ['route', cell.route ?? factors.route],
@@ -79,31 +78,31 @@ function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
 }
 
 function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly Finding[], cluster: string): readonly AllureLabel[] {
-  const place = placeOf(judged);
-  return present([
+  const target = targetNameOf(judged);
+  return nonEmptyLabels([
     ['id', judged.id],
     ['parentSuite', cluster],
     ['suite', judged.cell.check],
-    ['subSuite', place],
+    ['subSuite', target],
     ['layer', check?.layer],
-    ['severity', check === undefined ? undefined : SEVERITY_OF[check.severity]],
+    ['severity', check === undefined ? undefined : ALLURE_SEVERITY[check.severity]],
     ...causes.map(({ id }) => ['finding', id] as const),
-    // The timeline's rows: what was asked of which node at which time.
-    ['host', place],
+    // Allure's timeline groups its rows by host and thread.
+    ['host', target],
     ['thread', judged.cell.check],
     ['framework', 'aisbf-check'],
   ]);
 }
 
-/** `every node uses the shared database: n3 (shared-database/n3/-/-/-/-)`. */
+/** Returns a name such as `every node uses the shared database: n3 (shared-database/n3/-/-/-/-)`. */
 function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
-  const about = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
+  const subject = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
   const title = check?.title ?? cell.check;
-  return `${about === '' ? title : `${title}: ${about}`} (${id})`;
+  return `${subject === '' ? title : `${title}: ${subject}`} (${id})`;
 }
 
-/** When the decisive request was asked and answered; for what asked nothing, the run's begin. */
-function spanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
+/** Returns the start and end of the request that decided the result. A test case without a request gets the start of the run. */
+function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
   const decisive = verdict.evidence.flatMap((key) => seen.get(key) ?? [])[0];
   const start = Date.parse(decisive?.at ?? record.started.at);
   return { start, stop: start + Math.round(decisive?.durationMs ?? 0) };
@@ -117,10 +116,10 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
   return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
 }
 
-/** The test of a spec is named and grouped as its author wrote it, and lasts as long as all its steps. */
+/** Adapts a result for the test of a spec. It is named and grouped as in the spec file, and its duration covers all its steps. */
 function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
-  const labels = { suite: spec.file, subSuite: spec.name, severity: SEVERITY_OF[spec.severity] };
+  const labels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
   const { latencyMs } = specDataOf(judged.verdict);
   return {
     ...general,
@@ -129,7 +128,7 @@ function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: R
     titlePath: [view.record.started.cluster.name, spec.file, spec.name],
     labels: [
       ...general.labels.filter(({ name }) => !(name in labels)),
-      ...present([...Object.entries(labels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
+      ...nonEmptyLabels([...Object.entries(labels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
     ],
     parameters: [
       ...general.parameters.filter(({ name }) => name !== 'part'),
@@ -140,44 +139,44 @@ function asSpecTest(general: AllureCase, judged: JudgedCase, spec: Spec, view: R
   };
 }
 
-/** The case of one test case; undefined where it is not applicable, which has no test. */
+/** Converts a test case to an Allure result. Returns undefined if the test case is not applicable. */
 export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
   if (verdict.status === 'not-applicable') return undefined;
   const check = checks.find((one) => one.id === cell.check);
-  const own = causes.get(id) ?? [];
+  const findings = causes.get(id) ?? [];
   const cluster = view.record.started.cluster.name;
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   const general: AllureCase = {
     name: nameOf(judged, check),
-    status: STATUS_OF[verdict.status],
+    status: ALLURE_STATUS[verdict.status],
     ...(verdict.status === 'pass' ? {} : { message: verdict.reason }),
     ...(command === undefined ? {} : { trace: `${verdict.code}\n\nRepeat it with:\n${command}` }),
     flaky: verdict.flaky === true,
     historyId: id,
     testCaseId: `${encodeURIComponent(cluster)}/${id}`,
-    titlePath: [cluster, cell.check, placeOf(judged)],
-    description: descriptionOf(check, own),
-    labels: labelsOf(judged, check, own, cluster),
+    titlePath: [cluster, cell.check, targetNameOf(judged)],
+    description: descriptionOf(check, findings),
+    labels: labelsOf(judged, check, findings, cluster),
     parameters: parametersOf(judged),
-    ...spanOf(judged, view),
+    ...timeSpanOf(judged, view),
   };
   const spec = specOf(judged, view);
   return spec === undefined ? general : asSpecTest(general, judged, spec, view);
 }
 
-/** Columns of a finding's text where it is read in a browser. */
-const WIDTH = 100;
+/** The column at which the text of a finding is wrapped. */
+const TEXT_WIDTH = 100;
 
-/** What goes with the case of a test case: what explains it, the command that repeats it, and the answers it was judged on. */
+/** Returns the attachments of a test case: the findings that explain it, the command that repeats it, and the responses that were evaluated. */
 export function allureAttachments(judged: JudgedCase, { view, causes, record }: AllureInput): readonly AllureAttachment[] {
-  const own = causes.get(judged.id) ?? [];
+  const findings = causes.get(judged.id) ?? [];
   const command = repeatCommand(judged, view);
   return [
-    ...own.map((finding) => ({
+    ...findings.map((finding) => ({
       name: `finding: ${finding.title}`,
       type: 'text/plain',
-      content: terminalText(renderFinding(finding, { style: styleOf(false), width: WIDTH, record })),
+      content: terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record })),
     })),
     ...(command === undefined ? [] : [{ name: 'repeat it', type: 'text/plain', content: `${command}\n` }]),
     ...responsesOf(judged, view),

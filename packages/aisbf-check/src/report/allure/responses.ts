@@ -9,24 +9,27 @@ export interface AllureAttachment {
   readonly content: string;
 }
 
-/** Answers that go with a test case that is not as it should be, the decisive ones first. */
-const MAX_ANSWERS = 6;
-/** Characters of one body: enough to see what it was; the run record has the rest. */
-const MAX_BODY = 8_000;
+/** The most responses that are attached to a test case that did not pass. Those that decided the result come first. */
+const MAX_ATTACHED_RESPONSES = 6;
+/** Longer bodies are truncated. The run record has the full text. */
+const MAX_BODY_LENGTH = 8_000;
 
-const cut = (text: string): string =>
-  text.length <= MAX_BODY ? text : `${text.slice(0, MAX_BODY)}… (${text.length - MAX_BODY} more characters in the run record)`;
+const truncate = (text: string): string =>
+  text.length <= MAX_BODY_LENGTH
+    ? text
+    : `${text.slice(0, MAX_BODY_LENGTH)}… (${text.length - MAX_BODY_LENGTH} more characters in the run record)`;
 
-function whom(request: ProbeRequest): string {
+function targetText(request: ProbeRequest): string {
   if (request.kind === 'sql') return 'MySQL';
   if (request.kind === 'redis') return 'Redis';
+  // A bracket and a convergence are probes that consist of several requests.
   if (request.kind === 'bracket') return 'the stores, before and after';
   if (request.kind === 'convergence') return 'all nodes, change by change';
   if (request.to.kind === 'balancer') return 'the balancer';
   return request.to.kind === 'node' ? request.to.id : `neighbour ${request.to.name}`;
 }
 
-function what(request: ProbeRequest): string {
+function operationText(request: ProbeRequest): string {
   switch (request.kind) {
     case 'http':
       return `${request.method} ${request.path}`;
@@ -43,19 +46,19 @@ function what(request: ProbeRequest): string {
   }
 }
 
-function outcomeWords(outcome: Outcome): string {
+function outcomeText(outcome: Outcome): string {
   if (outcome.kind === 'withheld') return `not sent: ${outcome.because}`;
   if (outcome.kind === 'unanswered') return outcome.class;
   return outcome.answer.kind === 'http' ? String(outcome.answer.status) : 'answered';
 }
 
-/** A body that is JSON stands as JSON, so that the page can lay it out. */
+/** Parses a JSON body, so that the Allure page can format it. Any other body stays text. */
 function bodyOf(body: string): unknown {
-  if (body.length > MAX_BODY) return cut(body);
+  if (body.length > MAX_BODY_LENGTH) return truncate(body);
   try {
     return parseJson(body);
   } catch {
-    // Not JSON, which is nothing wrong with an answer by itself.
+    // A response does not have to be JSON.
     return body;
   }
 }
@@ -72,17 +75,17 @@ function observationView({ question: request, outcome, attempt, at, durationMs }
   };
 }
 
-function responseOf(observation: Observation): AllureAttachment {
+function toAttachment(observation: Observation): AllureAttachment {
   const { question: request, outcome } = observation;
   return {
-    name: `${what(request)} of ${whom(request)}: ${outcomeWords(outcome)}`,
+    name: `${operationText(request)} of ${targetText(request)}: ${outcomeText(outcome)}`,
     type: 'application/json',
     content: JSON.stringify(observationView(observation), null, 2),
   };
 }
 
-/** The recorded answers that a test case was judged on: of a passed one the decisive one, of others the first few. */
+/** Returns the recorded responses of a test case as attachments: only the deciding one if it passed, and otherwise the first few. */
 export function responsesOf({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
   const observations = verdict.evidence.flatMap((key) => seen.get(key) ?? []);
-  return observations.slice(0, verdict.status === 'pass' ? 1 : MAX_ANSWERS).map(responseOf);
+  return observations.slice(0, verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES).map(toAttachment);
 }

@@ -7,31 +7,31 @@ import { terminalText } from '../terminal-text.js';
 import { evidenceWords } from '../words.js';
 import type { AllureAttachment } from './responses.js';
 
-/** What an Allure page shows of the run as a whole, before any test. */
+/** The run-level errors and attachments of an Allure report, which belong to no single test. */
 export interface AllureRun {
-  /** The causes, most severe first; waived ones are none. */
+  /** The findings that are not waived, most severe first. */
   readonly errors: readonly { readonly message: string; readonly trace: string }[];
   readonly attachments: readonly AllureAttachment[];
 }
 
-const WIDTH = 100;
+const TEXT_WIDTH = 100;
 
-/** The causes as the run's errors, so that they stand before the test cases they explain; the report and the document attached. */
+/** Reports the findings as errors of the run, which Allure shows above the test cases. Attaches the text report and the JSON document. */
 export function allureRun(view: RunView, document: Document): AllureRun {
-  const live = document.findings.filter(({ waived }) => waived === null);
+  const unwaived = document.findings.filter(({ waived }) => waived === null);
   return {
-    errors: live.map((finding) => ({
+    errors: unwaived.map((finding) => ({
       message: `${finding.severity.toUpperCase()}: ${finding.title} (${evidenceWords(finding)})`,
-      trace: terminalText(renderFinding(finding, { style: styleOf(false), width: WIDTH, record: document.record })),
+      trace: terminalText(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record: document.record })),
     })),
     attachments: [
-      { name: 'diagnosis', type: 'text/plain', content: renderTerminal(view, document, { color: false, width: WIDTH }) },
+      { name: 'diagnosis', type: 'text/plain', content: renderTerminal(view, document, { color: false, width: TEXT_WIDTH }) },
       { name: 'document', type: 'application/json', content: `${JSON.stringify(document, null, 2)}\n` },
     ],
   };
 }
 
-/** The facts of a run that a page shows as its environment. */
+/** Returns the key-value pairs that Allure shows in its Environment section. */
 export function allureEnvironment(view: RunView, document: Document): Readonly<Record<string, string>> {
   const { started, decided } = view.record;
   const causes = document.findings.filter(({ waived }) => waived === null).map(({ title }) => title);

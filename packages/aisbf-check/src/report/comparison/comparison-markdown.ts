@@ -3,7 +3,7 @@ import type { Document } from '../document.js';
 import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
 import { acceptInstruction, comparisonRows, comparisonTitle } from './comparison-rows.js';
 
-/** The result of `--against`: a table, and the lines that accept the differences. */
+/** Renders the result of `gate --against` as a Markdown table, followed by the YAML lines that would accept the differences. */
 export function renderComparisonMarkdown(view: RunView, { comparison }: Document): string {
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison).map(({ label, text }) => markdownRow([label, markdownText(text)]));

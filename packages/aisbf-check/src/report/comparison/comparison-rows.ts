@@ -6,6 +6,7 @@ import type { Inconclusive } from '../inconclusive.js';
 import { oneLine } from '../one-line.js';
 import { plural } from '../words.js';
 
+/** One labelled line in the report of `gate --against`, which compares a cluster with a reference cluster. */
 export interface ComparisonRow {
   readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not compared' | 'unused' | 'note';
   readonly text: string;
@@ -27,7 +28,7 @@ export function comparisonTitle(comparison: Comparison): string {
   return oneLine(`Compared with ${source} as of ${readAt.slice(0, 16).replace('T', ' ')} UTC: ${outcomeText(comparison)}`);
 }
 
-/** What every report lists of a comparison, the failures first. */
+/** Returns the rows that every report format shows for a comparison, failures first. */
 export function comparisonRows(comparison: Comparison): readonly ComparisonRow[] {
   const { differences, shared, equal, notCompared, unusedAcceptances, notes } = comparison;
   const rows = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
@@ -54,14 +55,14 @@ export function comparisonRows(comparison: Comparison): readonly ComparisonRow[]
   ];
 }
 
-/** The sentence above the lines that accept the differences. */
+/** Returns the sentence that introduces the YAML lines with which the user can accept the differences. */
 export function acceptInstruction({ file = 'the cluster file', acceptedDifferences }: Cluster): string {
   if (acceptedDifferences === undefined) return `To accept them, add these lines to ${file} and write your reasons:`;
-  const place = acceptedDifferences.length === 0 ? 'in place of the empty' : 'to the list';
-  return `To accept them, add these lines ${place} acceptedDifferences in ${file} and write your reasons:`;
+  const position = acceptedDifferences.length === 0 ? 'in place of the empty' : 'to the list';
+  return `To accept them, add these lines ${position} acceptedDifferences in ${file} and write your reasons:`;
 }
 
-/** The entry of `inconclusive` in the document, if a required topic could not be compared. */
+/** Returns an entry for the document's `inconclusive` list if a required topic could not be compared. */
 export function inconclusiveComparison(comparison: Comparison | undefined): readonly Inconclusive[] {
   const gaps = comparison?.notCompared.filter(({ effect }) => effect === 'inconclusive') ?? [];
   const [first] = gaps;

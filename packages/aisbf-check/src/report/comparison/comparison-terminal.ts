@@ -14,16 +14,16 @@ interface TerminalReport {
   readonly width: number;
 }
 
-/** The result of `--against`. The lines to paste are neither indented nor wrapped. */
+/** Renders the result of `gate --against` for a terminal. The YAML lines that accept the differences are neither indented nor wrapped, so they can be pasted. */
 export function renderComparison({ view, document: { comparison }, style, width }: TerminalReport): string {
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison);
-  // The finding above this section already shows a few differences.
+  // If there are only a few differences, the finding above this section already lists them all.
   const isInFinding = rows.filter(({ label }) => label === 'differs').length <= MAX_FACTS;
   const lines = rows
     .filter(({ label }) => label !== 'differs' || !isInFinding)
     .map(({ label, text }) => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`);
   const { acceptLines } = comparison;
-  const accepting = acceptLines.length === 0 ? [] : ['', wrap(acceptInstruction(view.ctx.cluster), width, 0), '', ...acceptLines];
-  return [style.bold(wrap(comparisonTitle(comparison), width, 0)), ...lines, ...accepting].join('\n');
+  const acceptSection = acceptLines.length === 0 ? [] : ['', wrap(acceptInstruction(view.ctx.cluster), width, 0), '', ...acceptLines];
+  return [style.bold(wrap(comparisonTitle(comparison), width, 0)), ...lines, ...acceptSection].join('\n');
 }

@@ -4,12 +4,12 @@ import { acceptInstruction, comparisonRows, comparisonTitle } from '../compariso
 import type { Document } from '../document.js';
 import { type Markup, NOTHING } from './markup.js';
 
-/** The result of `--against`: its rows, and the lines that accept the differences. */
+/** Renders the result of `gate --against` as HTML: its rows, and the YAML lines that would accept the differences. */
 export function comparisonSection(view: RunView, { comparison }: Document): Markup {
   if (comparison === undefined) return NOTHING;
   const rows = comparisonRows(comparison).map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`);
   const { acceptLines } = comparison;
-  const accepting =
+  const acceptSection =
     acceptLines.length === 0 ? NOTHING : html`<p>${acceptInstruction(view.ctx.cluster)}</p><pre>${acceptLines.join('\n')}</pre>`;
-  return html`<h2>${comparisonTitle(comparison)}</h2><dl>${rows}</dl>${accepting}`;
+  return html`<h2>${comparisonTitle(comparison)}</h2><dl>${rows}</dl>${acceptSection}`;
 }

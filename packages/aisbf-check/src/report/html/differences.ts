@@ -3,19 +3,19 @@ import { failedWith, text, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { type Markup, NOTHING } from './markup.js';
 
-/** A line of a structural difference: `-` missing, `+` added, `~` changed. */
-function lineOf(line: string): Markup {
-  const kind = line.startsWith('-') ? 'fail' : line.startsWith('+') ? 'added' : 'unknown';
-  return html`<span class="${kind}">${line}</span>
+/** Colours one line of a diff by its prefix: `-` for missing, `+` for added and `~` for changed. */
+function diffLine(line: string): Markup {
+  const cssClass = line.startsWith('-') ? 'fail' : line.startsWith('+') ? 'added' : 'unknown';
+  return html`<span class="${cssClass}">${line}</span>
 `;
 }
 
 function rowOf(testCase: JudgedCase): Markup {
   const others = texts(testCase, 'majorityNodes').join(', ');
-  return html`<tr><th scope="row">${testCase.cell.node}</th><td>${text(testCase, 'item')}</td><td>${others === '' ? 'the declared value' : others}</td><td><pre>${texts(testCase, 'diff').map(lineOf)}</pre></td></tr>`;
+  return html`<tr><th scope="row">${testCase.cell.node}</th><td>${text(testCase, 'item')}</td><td>${others === '' ? 'the declared value' : others}</td><td><pre>${texts(testCase, 'diff').map(diffLine)}</pre></td></tr>`;
 }
 
-/** What single nodes have otherwise than the others, or than declared. */
+/** Renders a table of the items in which a node differs from the majority of nodes, or from the declared value. */
 export function differencesOf(view: RunView): Markup {
   const cases = view.cells.filter((testCase) => failedWith(testCase, 'differs', 'not-as-declared') && texts(testCase, 'diff').length > 0);
   if (cases.length === 0) return NOTHING;

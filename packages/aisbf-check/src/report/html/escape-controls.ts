@@ -1,4 +1,4 @@
-/** Control characters except tabs and line feeds, and the marks that change the direction of text (Unicode Standard Annex 9, section 2). */
+/** Matches control characters other than tabs and line feeds, and the marks that change the direction of text (Unicode Standard Annex 9, section 2). */
 const CONTROLS = /(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu;
 
 /**

@@ -29,7 +29,7 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
   return fields.flatMap((field) => (field === undefined ? [] : [field]));
 }
 
-/** One finding: the cause in its heading, then evidence, first check and commands. */
+/** Renders one finding as HTML: its severity and title, followed by its evidence, first check and commands. */
 export function findingSection(finding: Finding, record: string | null): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
   const fields = fieldsOf(finding, record).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);

@@ -1,7 +1,7 @@
 import { html } from 'hono/html';
 
-/** A piece of a page, with every text in it escaped. */
+/** A fragment of HTML in which all interpolated text is escaped. */
 export type Markup = ReturnType<typeof html>;
 
-/** Nothing, where a part has nothing to show. */
+/** An empty fragment, for a section that has nothing to show. */
 export const NOTHING = html``;

@@ -24,7 +24,7 @@ import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
-/** Checks by nodes. */
+/** Renders the table of results by check and node, with the worst rows first. */
 function gridTable(view: RunView): Markup {
   const { columns, rows } = gridOf(view);
   const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
@@ -36,29 +36,29 @@ function gridTable(view: RunView): Markup {
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by check and node"><table class="grid"><thead><tr><th scope="col">check</th>${head}</tr></thead><tbody>${body}</tbody></table></div><p class="dim">${LEGEND}</p>`;
 }
 
-/** Failed and unknown test cases, alike ones together, each group with the command that repeats its first. */
+/** Renders the failed and inconclusive test cases in groups of similar ones. Each group shows the command that repeats its first test case. */
 function failedTestCases(view: RunView, all: boolean): Markup {
   const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
-  const troubled = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
-  if (troubled.length === 0) return NOTHING;
-  const groups = groupsOf(troubled, all).map(({ first, cells }) => {
+  const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
+  if (unsuccessful.length === 0) return NOTHING;
+  const groups = groupsOf(unsuccessful, all).map(({ first, cells }) => {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
     const more = cells.length === 1 ? NOTHING : html`<p class="dim">${cells.map(({ id }) => id).join(', ')}</p>`;
     return html`<details><summary><span class="${status}">${MARKS[status]} ${status}</span> <code>${first.id}</code>${cells.length === 1 ? '' : ` and ${cells.length - 1} more like it`}: ${reason}</summary>${command === undefined ? NOTHING : html`<pre>${command}</pre>`}${more}</details>`;
   });
-  return html`<h2>${plural(troubled.length, 'test case')} failed or inconclusive</h2>${groups}`;
+  return html`<h2>${plural(unsuccessful.length, 'test case')} failed or inconclusive</h2>${groups}`;
 }
 
-const RESULT: Readonly<Record<Document['verdict'], readonly [string, string]>> = {
+const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], readonly [label: string, cssClass: string]>> = {
   pass: ['passed', 'pass'],
   warn: ['warnings only', 'warning'],
   fail: ['failed', 'fail'],
   unknown: ['inconclusive', 'unknown'],
 };
 
-function summary({ view, document }: Assessment): Markup {
-  const [word, kind] = RESULT[document.verdict];
+function renderHeader({ view, document }: Assessment): Markup {
+  const [label, cssClass] = VERDICT_DISPLAY[document.verdict];
   const { started, decided, ended } = view.record;
   const spent = spentBy(view.record);
   const text = `${singleNodeText(view)} ${truncationOf(view) ?? headlineOf(document)?.text ?? ''}`.trim();
@@ -71,18 +71,18 @@ function summary({ view, document }: Assessment): Markup {
     ...(ended === undefined ? [] : [durationText(ended.durationMs)]),
     `exit code ${document.exitCode}`,
   ];
-  return html`<header><h1>${document.cluster}: <span class="${kind}">${word}</span></h1>${text === '' ? NOTHING : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
+  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${text === '' ? NOTHING : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
-/** The whole report as one page that needs nothing beside it. */
+/** Renders the report as one self-contained HTML page. */
 async function renderPage(assessment: Assessment, all: boolean, sections: readonly string[]): Promise<string> {
   const { view, document } = assessment;
-  const live = document.findings.filter(({ waived }) => waived === null);
+  const unwaived = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);
   const page = await html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${RESULT[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
-<body>${summary(assessment)}
-<main>${[...live, ...waived].map((finding) => findingSection(finding, document.record))}
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>${document.cluster}: ${VERDICT_DISPLAY[document.verdict][0]}</title><style>${raw(STYLE)}</style></head>
+<body>${renderHeader(assessment)}
+<main>${[...unwaived, ...waived].map((finding) => findingSection(finding, document.record))}
 ${(document.remarks ?? []).map((remark) => html`<p>Remark: ${remark}</p>`)}${sections.map((section) => raw(section))}${comparisonSection(view, document)}${specsSection(view, document, all)}
 <h2>Checks</h2>${gridTable(view)}
 ${differencesOf(view)}
@@ -92,7 +92,7 @@ ${timelinePicture(view)}</main></body></html>
   return escapeControls(page.toString());
 }
 
-/** The report as a page for a browser. */
+/** Writes the report as an HTML page. */
 export const htmlReporter = {
   id: 'html',
   title: 'HTML report',

@@ -18,7 +18,7 @@ import { worstFirst } from '../worst-first.js';
 import { type Markup, NOTHING } from './markup.js';
 
 const MAX_ROWS = 500;
-/** Further failures are folded, so that the list of specs stays within reach. */
+/** Further failures are collapsed, so that the list of specs is not pushed far down the page. */
 const MAX_OPEN_FAILURES = 5;
 const MAX_FAILURES = 100;
 
@@ -42,7 +42,7 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
   return html`<details ${isOpen ? 'open' : ''}><summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary><dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`)}${repeat}</dl></details>`;
 }
 
-/** The failures of specs, then a table of all specs in which a row opens to its tests. */
+/** Renders the failures of specs, followed by a table of all specs in which each row expands to its tests. */
 export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
   if (specs === undefined) return NOTHING;
   const { rows, rest } = specRows(specs, all ? specs.length : MAX_ROWS);

@@ -1,4 +1,4 @@
-/** One sheet for both schemes: colours are named once, and no state is told by colour alone. */
+/** The style sheet of the HTML report, for light and dark mode. Colours are defined once as variables, and no state is shown by colour alone. */
 export const STYLE = `
 :root { color-scheme: light dark; --back: #fff; --text: #1b1f24; --dim: #57606a; --line: #d0d7de; --soft: #f6f8fa; --bad: #b42318; --warn: #8a5a00; --good: #1a7f37; --link: #0550ae }
 @media (prefers-color-scheme: dark) { :root { --back: #0d1117; --text: #e6edf3; --dim: #9da7b3; --line: #30363d; --soft: #161b22; --bad: #ff8b80; --warn: #e3b341; --good: #56d364; --link: #79b8ff } }

@@ -6,54 +6,54 @@ import { worstFirst } from '../worst-first.js';
 import { colourLegend } from './legend.js';
 import { type Markup, NOTHING } from './markup.js';
 
-/** Bars are drawn in so many units, and stretched to the page. Text is not, so that it stays legible on a phone. */
-const WIDTH = 1_000;
-/** Pixels: a row is its name, and its bars below. */
-const ROW = 32;
-const BAR = 12;
-/** Spans with words of their own; all others of a row are one shape, so that a page over a hundred nodes stays small. */
-const MAX_NAMED = 40;
+/** The width of the bar area in SVG units. Bars are stretched to the page, but text is not, so that it stays legible on a phone. */
+const VIEW_BOX_WIDTH = 1_000;
+/** A row holds its name, and its bars below the name. */
+const ROW_HEIGHT_PX = 32;
+const BAR_HEIGHT_PX = 12;
+/** The most bars in a row that get a tooltip. The others are merged into one path per state, so that a page with 100 nodes stays small. */
+const MAX_TOOLTIPS_PER_ROW = 40;
 
 const MEANINGS: Readonly<Record<Span['state'], string>> = { pass: 'response', unknown: 'server error (HTTP 5xx)', fail: 'no response' };
 
-/** Milliseconds between marks, so that there are at most five. */
-function tickOf(totalMs: number): number {
+/** Returns the interval between axis ticks, chosen so that there are at most 5 intervals. */
+function tickIntervalMs(totalMs: number): number {
   const steps = [100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000];
   return steps.find((step) => totalMs / step <= 5) ?? 600_000;
 }
 
-function rowOf({ spans }: TimelineRow, at: number, xOf: (ms: number) => number): Markup {
-  const top = (at + 1) * ROW - BAR - 1;
+function renderBars({ spans }: TimelineRow, rowIndex: number, xOf: (ms: number) => number): Markup {
+  const top = (rowIndex + 1) * ROW_HEIGHT_PX - BAR_HEIGHT_PX - 1;
   const widthOf = ({ fromMs, toMs }: Span): string => Math.max(3, xOf(toMs) - xOf(fromMs)).toFixed(1);
-  const shape = (span: Span): string => `M${xOf(span.fromMs).toFixed(1)} ${top}h${widthOf(span)}v${BAR}h-${widthOf(span)}z`;
-  const troubled = spans.filter(({ state }) => state !== 'pass').slice(0, MAX_NAMED);
-  const isNamed = new Set(troubled);
-  const named = troubled.map(
+  const shape = (span: Span): string => `M${xOf(span.fromMs).toFixed(1)} ${top}h${widthOf(span)}v${BAR_HEIGHT_PX}h-${widthOf(span)}z`;
+  const tooltipSpans = spans.filter(({ state }) => state !== 'pass').slice(0, MAX_TOOLTIPS_PER_ROW);
+  const hasTooltip = new Set(tooltipSpans);
+  const barsWithTooltip = tooltipSpans.map(
     (span) =>
       html`<path class="${span.state}" d="${shape(span)}"><title>${span.key}: ${durationText(span.toMs - span.fromMs)}</title></path>`,
   );
-  const others = (['pass', 'unknown', 'fail'] as const).map((state) => {
-    const shapes = spans.filter((span) => span.state === state && !isNamed.has(span)).map(shape);
+  const mergedBars = (['pass', 'unknown', 'fail'] as const).map((state) => {
+    const shapes = spans.filter((span) => span.state === state && !hasTooltip.has(span)).map(shape);
     return shapes.length === 0 ? NOTHING : html`<path class="${state}" fill-opacity="0.6" d="${shapes.join('')}"/>`;
   });
-  return html`${others}${named}`;
+  return html`${mergedBars}${barsWithTooltip}`;
 }
 
-/** When each node, store and provider was sent something, and how long it took to respond. */
+/** Draws an SVG timeline that shows when each node, store and provider received a request, and how long it took to respond. */
 export function timelinePicture(view: RunView): Markup {
   const rows = worstFirst(timelineOf(view), ({ spans }) => spans.map(({ state }) => state));
-  // No list of arguments is as long as a large run.
+  // `Math.max(...)` would exceed the limit on arguments in a large run.
   const totalMs = rows.flatMap(({ spans }) => spans).reduce((latest, { toMs }) => Math.max(latest, toMs), 1);
   if (rows.length === 0) return NOTHING;
-  const xOf = (ms: number): number => (ms / totalMs) * (WIDTH - 3);
-  const height = rows.length * ROW;
-  const tick = tickOf(totalMs);
+  const xOf = (ms: number): number => (ms / totalMs) * (VIEW_BOX_WIDTH - 3);
+  const height = rows.length * ROW_HEIGHT_PX;
+  const tick = tickIntervalMs(totalMs);
   const ticks = Array.from({ length: Math.floor(totalMs / tick) + 1 }, (_, nth) => nth * tick);
   const marks = ticks.map((ms) => {
-    const x = `${((100 * xOf(ms)) / WIDTH).toFixed(1)}%`;
+    const x = `${((100 * xOf(ms)) / VIEW_BOX_WIDTH).toFixed(1)}%`;
     return html`<line x1="${x}" x2="${x}" y1="0" y2="${height}"/><text x="${x}" y="${height + 16}" text-anchor="${ms === 0 ? 'start' : 'end'}">${ms / 1_000} s</text>`;
   });
-  const names = rows.map(({ place }, at) => html`<text x="4" y="${at * ROW + 15}">${place}</text>`);
-  const bars = html`<svg viewBox="0 0 ${WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, at) => rowOf(row, at, xOf))}</svg>`;
+  const names = rows.map(({ place }, index) => html`<text x="4" y="${index * ROW_HEIGHT_PX + 15}">${place}</text>`);
+  const bars = html`<svg viewBox="0 0 ${VIEW_BOX_WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, index) => renderBars(row, index, xOf))}</svg>`;
   return html`<h2>Timeline</h2><svg class="timeline" height="${height + 24}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${marks}${names}${bars}</svg>${colourLegend(MEANINGS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
 }

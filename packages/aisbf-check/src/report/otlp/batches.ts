@@ -1,7 +1,7 @@
-/** Spans in one request or line: as many as the SDK's own batch processor sends. */
+/** The number of spans in one request or output line. It matches the batch processor of the OpenTelemetry SDK. */
 const BATCH_SIZE = 512;
 
-/** Groups what comes, without holding all of it. */
+/** Splits items into batches lazily, so that only one batch is in memory. */
 export function* batches<T>(items: Iterable<T>): Generator<T[]> {
   let batch: T[] = [];
   for (const item of items) {

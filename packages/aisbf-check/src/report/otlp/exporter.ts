@@ -6,21 +6,24 @@ import { packageInfo } from '../../model/package-info.js';
 import { environmentProxy, proxyAgents } from '../outbound/index.js';
 import { setting } from './setting.js';
 
-/** HTTP needs nothing beside aisbf-check. */
-const GRPC = '@opentelemetry/exporter-trace-otlp-grpc';
+/** The gRPC exporter is an optional package that users install themselves. The HTTP exporters ship with aisbf-check. */
+const GRPC_PACKAGE = '@opentelemetry/exporter-trace-otlp-grpc';
 
 async function grpcExporter(): Promise<SpanExporter> {
   try {
     return new (await import('@opentelemetry/exporter-trace-otlp-grpc')).OTLPTraceExporter();
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'ERR_MODULE_NOT_FOUND')) throw cause;
-    throw new Error(`${GRPC} is not installed. Please run: npm install --save-dev ${GRPC}@${packageInfo().devDependencies[GRPC]}`, {
-      cause,
-    });
+    throw new Error(
+      `${GRPC_PACKAGE} is not installed. Please run: npm install --save-dev ${GRPC_PACKAGE}@${packageInfo().devDependencies[GRPC_PACKAGE]}`,
+      {
+        cause,
+      },
+    );
   }
 }
 
-/** An agent of ours replaces the SDK's, and with it the certificates that the SDK would read (`httpAgentOptions` of its configuration). */
+/** Configures the proxy, if the environment has one. Our agent replaces the SDK's agent, so it must load the certificates that the SDK would load. */
 function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
   if (environmentProxy(setting('ENDPOINT') ?? '', process.env) === undefined) return {};
   const [ca, cert, key] = ['CERTIFICATE', 'CLIENT_CERTIFICATE', 'CLIENT_KEY']
@@ -30,7 +33,7 @@ function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
   return { httpAgentOptions: (protocol) => (protocol === 'http:' ? httpAgent : httpsAgent) };
 }
 
-/** The SDK's exporter for a protocol, by its name in `OTEL_EXPORTER_OTLP_PROTOCOL`. It reads the other standard variables itself. */
+/** Creates the exporter for a value of `OTEL_EXPORTER_OTLP_PROTOCOL`. The exporter reads the other standard variables itself. */
 export async function exporterFor(protocol: string): Promise<SpanExporter> {
   switch (protocol) {
     case 'http/protobuf':

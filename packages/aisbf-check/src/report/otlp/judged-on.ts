@@ -1,22 +1,22 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** What was concluded from one probe. */
+/** How the response to one probe was used in the evaluation. */
 export interface JudgedOn {
-  /** Checks that looked at its response. */
+  /** The ids of the checks that used the response as evidence. */
   readonly checks: ReadonlySet<string>;
-  /** Test cases that it decided; failed ones first. */
+  /** The test cases whose result the response decided, failed ones first. */
   readonly decided: readonly JudgedCase[];
 }
 
 const isFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
-/** By the key of each probe that a test case rests on. */
+/** Maps the key of each probe that is evidence for a test case to its usage. The first evidence of a test case is the one that decided it. */
 export function judgedOn(cases: RunView['cells']): ReadonlyMap<string, JudgedOn> {
   const byKey = new Map<string, { readonly checks: Set<string>; readonly decided: JudgedCase[] }>();
   const entryOf = (key: string) => {
-    const known = byKey.get(key) ?? { checks: new Set<string>(), decided: [] };
-    byKey.set(key, known);
-    return known;
+    const entry = byKey.get(key) ?? { checks: new Set<string>(), decided: [] };
+    byKey.set(key, entry);
+    return entry;
   };
   for (const testCase of [...cases.filter(isFailed), ...cases.filter((one) => !isFailed(one))]) {
     for (const key of testCase.verdict.evidence) entryOf(key).checks.add(testCase.cell.check);

@@ -1,8 +1,8 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** Keys of the requests that a probe is made of, where it is made of several. */
-function partsOf(request: ProbeRequest): readonly string[] {
+/** Returns the keys of the requests inside a composite probe (a bracket or a convergence), and no keys for any other probe. */
+function innerKeysOf(request: ProbeRequest): readonly string[] {
   if (request.kind === 'bracket') return request.stimuli.map(({ key }) => key);
   if (request.kind !== 'convergence') return [];
   const { setup, changes, teardown, afterwards } = request;
@@ -13,17 +13,19 @@ function partsOf(request: ProbeRequest): readonly string[] {
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
 /**
- * The probe that each one was sent for, such as the one that puts a canary row there and then asks every node for it. A response that was there before is
- * used again: that probe was not sent for it.
+ * Maps each request to the composite probe that sent it, such as one that inserts a canary row and then queries every node. The request must fall
+ * within that probe's time, because a probe may also reuse an earlier response.
  */
 export function outerProbes(observations: readonly Observation[]): ReadonlyMap<Observation, Observation> {
   const outerByKey = new Map<string, Observation[]>();
   for (const outer of observations) {
-    for (const key of partsOf(outer.question)) outerByKey.set(key, [...(outerByKey.get(key) ?? []), outer]);
+    for (const key of innerKeysOf(outer.question)) outerByKey.set(key, [...(outerByKey.get(key) ?? []), outer]);
   }
   return new Map(
     observations.flatMap((inner) => {
-      const outer = outerByKey.get(inner.question.key)?.find((one) => one.atMs <= inner.atMs && endOf(inner) <= endOf(one));
+      const outer = outerByKey
+        .get(inner.question.key)
+        ?.find((candidate) => candidate.atMs <= inner.atMs && endOf(inner) <= endOf(candidate));
       return outer === undefined ? [] : [[inner, outer] as const];
     }),
   );

@@ -4,7 +4,7 @@ import { batches } from './batches.js';
 import { sendTrace } from './send-trace.js';
 import { traceSpans } from './trace-spans.js';
 
-/** The run as an OpenTelemetry trace: sent to a collector, or as text for its file receiver, a batch on each line. */
+/** Exports the run as an OpenTelemetry trace. It is sent to a collector, or written for the collector's file receiver with one batch per line. */
 export const otlpReporter = {
   id: 'otlp',
   title: 'OpenTelemetry trace',

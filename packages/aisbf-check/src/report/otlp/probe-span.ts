@@ -8,7 +8,7 @@ import type { JudgedOn } from './judged-on.js';
 import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
 
-/** Test cases named on one span: so many at most. One probe of a store may decide hundreds. */
+/** The most test case ids on one span. A single probe of a store may decide hundreds of test cases. */
 const MAX_TEST_CASES = 20;
 
 const identityOf = (request: ProbeRequest): string | undefined =>
@@ -19,13 +19,13 @@ function nodeOf({ question, outcome }: Observation): string | undefined {
   return served ?? question.factors.node;
 }
 
-function ownAttributes(observation: Observation, judged: JudgedOn | undefined): Attributes {
+function customAttributes(observation: Observation, usage: JudgedOn | undefined): Attributes {
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
-  const decided = judged?.decided ?? [];
+  const decided = usage?.decided ?? [];
   const specs = decided.flatMap(({ cell }) => (cell.check === SPECS_CHECK ? (cell.part ?? []) : []));
   return {
-    // What it is for, without the digest at the end. Of an HTTP request the other attributes say the same, and nobody's name.
+    // This is the probe's key without its digest. It is omitted for HTTP, where the standard attributes describe the request without user names.
     'aisbf_check.probe': question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, ''),
     'aisbf_check.node': nodeOf(observation),
     'aisbf_check.identity': identityOf(question),
@@ -35,7 +35,7 @@ function ownAttributes(observation: Observation, judged: JudgedOn | undefined): 
     'aisbf_check.entry': entry,
     'aisbf_check.attempt': attempt,
     'aisbf_check.round': round,
-    'aisbf_check.checks': judged === undefined ? undefined : [...judged.checks],
+    'aisbf_check.checks': usage === undefined ? undefined : [...usage.checks],
     'aisbf_check.spec': specs[0],
     'aisbf_check.test_cases': decided.length === 0 ? undefined : decided.slice(0, MAX_TEST_CASES).map(({ id }) => id),
     'aisbf_check.test_cases.count': decided.length === 0 ? undefined : decided.length,
@@ -43,29 +43,30 @@ function ownAttributes(observation: Observation, judged: JudgedOn | undefined): 
 }
 
 /**
- * A refusal is often what a check wants to see, so a 401 alone is no error. It is one if a test case failed because of it, if nothing came back, and if a
- * check looked at a response of 500 or more. No check looks at those of requests that released nodes do and answer with 500, such as `reload-config`.
+ * Returns the status of a span. It is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed a test case.
+ * A 401 alone is not an error, because checks often expect it. Nor is a 5xx that no check evaluates: released nodes return 500 for a successful `reload-config`.
  */
-function outcomeOf({ outcome }: Observation, judged: JudgedOn | undefined): { readonly status: SpanStatus; readonly errorType?: string } {
+function spanStatusOf({ outcome }: Observation, usage: JudgedOn | undefined): { readonly status: SpanStatus; readonly errorType?: string } {
   const error = (message: string, errorType: string) => ({ status: { code: SpanStatusCode.ERROR, message }, errorType });
-  const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
-  const failed = judged?.decided.find(({ verdict }) => verdict.status === 'fail')?.verdict;
+  const httpStatus = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : undefined;
+  const failed = usage?.decided.find(({ verdict }) => verdict.status === 'fail')?.verdict;
   if (outcome.kind === 'unanswered') return error(failed?.reason ?? outcome.message, outcome.class);
-  if (judged !== undefined && http !== undefined && http >= 500) return error(failed?.reason ?? `HTTP ${http}`, String(http));
+  if (usage !== undefined && httpStatus !== undefined && httpStatus >= 500)
+    return error(failed?.reason ?? `HTTP ${httpStatus}`, String(httpStatus));
   if (failed !== undefined) return error(failed.reason, failed.code);
   return { status: { code: SpanStatusCode.UNSET } };
 }
 
-/** One probe, with the id that the node saw. */
+/** Builds the span of one probe. `context` holds the span id that the node received in the `traceparent` header. */
 export function probeSpan(
   observation: Observation,
   { context, parent }: { readonly context: SpanContext; readonly parent: SpanContext },
-  judged: JudgedOn | undefined,
+  usage: JudgedOn | undefined,
   cluster: Cluster,
 ): PastSpan {
-  const [check] = judged?.checks ?? [];
+  const [check] = usage?.checks ?? [];
   const { name, attributes } = describeRequest(observation, cluster, check);
-  const { status, errorType } = outcomeOf(observation, judged);
+  const { status, errorType } = spanStatusOf(observation, usage);
   const { kind } = observation.question;
   const fromMs = Date.parse(observation.at);
   return {
@@ -76,6 +77,6 @@ export function probeSpan(
     fromMs,
     toMs: fromMs + observation.durationMs,
     status,
-    attributes: { ...attributes, ...ownAttributes(observation, judged), [ATTR_ERROR_TYPE]: errorType },
+    attributes: { ...attributes, ...customAttributes(observation, usage), [ATTR_ERROR_TYPE]: errorType },
   };
 }

@@ -23,21 +23,21 @@ import { placeOf } from '../../cluster-file/place.js';
 import type { Observation } from '../../model/observation.js';
 import type { Destination, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 
-/** A name with few values, as backends group spans by it, and the standard attributes of the request. */
+/** The name and the standard attributes of a request's span. The name has low cardinality, because backends group spans by it. */
 export interface Described {
   readonly name: string;
   readonly attributes: Attributes;
 }
 
-/** Without a query, which a check of one's own may have written a token into, without the user whom the path is of, and without names made up for the run. */
+/** Turns a path into a template. It drops the query, in which a custom check may have put a token, and masks user names and names generated for the run. */
 const templateOf = (path: string): string =>
   path
     .replace(/[?#].*$/s, '')
     .replace(/^\/api\/u\/[^/]+/, '/api/u/{username}')
     .replace(/\/aisbf-check-[0-9a-f]+/g, '/{name}');
 
-/** Where a request went. `peer.service` is what Jaeger and Tempo draw an arrow to. */
-function serverOf(to: Destination, cluster: Cluster): Attributes {
+/** Returns the attributes of a request's target. Jaeger and Tempo draw their service graph from `peer.service`. */
+function serverAttributes(to: Destination, cluster: Cluster): Attributes {
   const url = placeOf(to, cluster)?.url;
   const service = { [ATTR_PEER_SERVICE]: to.kind === 'balancer' ? 'balancer' : to.kind === 'node' ? to.id : to.name };
   if (url === undefined || !URL.canParse(url)) return service;
@@ -45,7 +45,7 @@ function serverOf(to: Destination, cluster: Cluster): Attributes {
   return { ...service, [ATTR_SERVER_ADDRESS]: hostname, [ATTR_SERVER_PORT]: Number(port) || (protocol === 'https:' ? 443 : 80) };
 }
 
-/** The address without credentials, for a path that is a template. */
+/** Returns the target's URL without credentials, followed by the path template. */
 function addressOf(to: Destination, template: string, cluster: Cluster): string | undefined {
   const url = placeOf(to, cluster)?.url;
   if (url === undefined || !URL.canParse(url)) return undefined;
@@ -53,28 +53,28 @@ function addressOf(to: Destination, template: string, cluster: Cluster): string 
   return `${origin}${pathname.replace(/\/$/, '')}${template}`;
 }
 
-function ofHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): Described {
+function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, cluster: Cluster): Described {
   const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
-  const general = templateOf(request.path);
+  const pathTemplate = templateOf(request.path);
   // A spec's {{unique}} differs in every test, and backends group spans by their names.
-  const template = request.step === undefined ? general : general.replace(/\b[0-9a-f]{12}\b/g, '{unique}');
+  const template = request.step === undefined ? pathTemplate : pathTemplate.replace(/\b[0-9a-f]{12}\b/g, '{unique}');
   return {
     name: `${request.method} ${template}`,
     attributes: {
       [ATTR_HTTP_REQUEST_METHOD]: request.method,
       [ATTR_URL_FULL]: addressOf(request.to, template, cluster),
       [ATTR_URL_TEMPLATE]: template,
-      ...serverOf(request.to, cluster),
+      ...serverAttributes(request.to, cluster),
       [ATTR_HTTP_RESPONSE_STATUS_CODE]: response?.status,
       [ATTR_HTTP_REQUEST_RESEND_COUNT]: attempt > 1 ? attempt - 1 : undefined,
     },
   };
 }
 
-/** Values come as parameters; what a check of one's own wrote between quotes is left out too. */
+/** Masks string literals. Built-in checks pass values as parameters, but a custom check may write them into the statement. */
 const withoutValues = (sql: string): string => sql.replace(/'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"/g, '?');
 
-function ofSql({ sql }: SqlRequest): Described {
+function describeSql({ sql }: SqlRequest): Described {
   const operation = /^\s*(\w+)/.exec(sql)?.[1]?.toUpperCase() ?? 'SQL';
   const table = /\b(?:from|into|update)\s+([\w.]+)/i.exec(sql)?.[1];
   const summary = table === undefined ? operation : `${operation} ${table}`;
@@ -90,7 +90,7 @@ function ofSql({ sql }: SqlRequest): Described {
   };
 }
 
-/** The command that an operation sends. */
+/** The Redis command that each operation sends. */
 const REDIS_COMMANDS = {
   ttl: 'TTL',
   idle: 'OBJECT IDLETIME',
@@ -101,14 +101,14 @@ const REDIS_COMMANDS = {
   watched: 'PING',
 } as const;
 
-/** Describes a probe by OpenTelemetry's conventions for HTTP, databases and TLS. Of bodies, headers and values it takes nothing. */
+/** Describes a probe by OpenTelemetry's conventions for HTTP, databases and TLS. It never includes bodies, headers or values. */
 export function describeRequest(observation: Observation, cluster: Cluster, check: string | undefined): Described {
   const request: ProbeRequest = observation.question;
   switch (request.kind) {
     case 'http':
-      return ofHttp(request, observation, cluster);
+      return describeHttp(request, observation, cluster);
     case 'sql':
-      return ofSql(request);
+      return describeSql(request);
     case 'redis': {
       const command = REDIS_COMMANDS[request.op.name];
       const attributes = {
@@ -122,10 +122,10 @@ export function describeRequest(observation: Observation, cluster: Cluster, chec
       const { outcome } = observation;
       const protocol = outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer.protocol : undefined;
       const version = protocol?.replace(/^TLSv/, '');
-      return { name: 'TLS handshake', attributes: { ...serverOf(request.to, cluster), [ATTR_TLS_PROTOCOL_VERSION]: version } };
+      return { name: 'TLS handshake', attributes: { ...serverAttributes(request.to, cluster), [ATTR_TLS_PROTOCOL_VERSION]: version } };
     }
     default:
-      // Several requests, for one check.
+      // A composite probe consists of several requests, and is named after its check.
       return { name: check ?? request.kind, attributes: {} };
   }
 }

@@ -7,7 +7,7 @@ import type { Assessment } from '../assessment.js';
 import { headlineOf } from '../headline.js';
 import type { PastSpan } from './span.js';
 
-function eventOf({ id, title, severity, layer, fix, culprits, firstCheck, next, waived }: Finding, atMs: number): TimedEvent {
+function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, next, waived }: Finding, atMs: number): TimedEvent {
   return {
     name: title,
     time: millisToHrTime(atMs),
@@ -24,7 +24,7 @@ function eventOf({ id, title, severity, layer, fix, culprits, firstCheck, next, 
   };
 }
 
-/** From the run to the probe that decided each failed test case. */
+/** Returns a link to the span of the probe that decided each failed test case. */
 function linksOf({ view, causes }: Assessment, contextOf: (key: string) => SpanContext | undefined): readonly Link[] {
   return view.cells.flatMap(({ id, verdict }) => {
     if (verdict.status !== 'fail') return [];
@@ -37,7 +37,7 @@ function linksOf({ view, causes }: Assessment, contextOf: (key: string) => SpanC
   });
 }
 
-/** The run itself: its result, its findings as events, and links to what they rest on. */
+/** Builds the root span of a run. It has the result as attributes, the findings as events, and links to the probes that failed. */
 export function runSpan(
   assessment: Assessment,
   context: SpanContext,
@@ -68,6 +68,6 @@ export function runSpan(
       'aisbf_check.record': record ?? undefined,
     },
     links: linksOf(assessment, contextOf),
-    events: findings.map((finding) => eventOf(finding, toMs)),
+    events: findings.map((finding) => findingEvent(finding, toMs)),
   };
 }

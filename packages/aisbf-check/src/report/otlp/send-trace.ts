@@ -10,44 +10,44 @@ import { setting } from './setting.js';
 import { SpanIds } from './span-ids.js';
 import { traceSpans } from './trace-spans.js';
 
-/** Where the SDK sends it, for messages. Host and port only: some vendors have the token in the path. */
+/** Returns the endpoint as messages show it. The path is omitted, because some vendors put the token there. */
 function endpointFor(protocol: string): string {
   const url = setting('ENDPOINT');
   if (url === undefined) return `http://localhost:${protocol === 'grpc' ? 4317 : 4318}`;
   return /^https?:/.test(url) && URL.canParse(url) ? new URL(url).origin : 'the address in OTEL_EXPORTER_OTLP_ENDPOINT';
 }
 
-const exported = (exporter: SpanExporter, spans: ReadableSpan[]): Promise<void> =>
+const exportBatch = (exporter: SpanExporter, spans: ReadableSpan[]): Promise<void> =>
   new Promise((resolve, reject) => {
     exporter.export(spans, ({ code, error }) =>
       code === ExportResultCode.SUCCESS ? resolve() : reject(error ?? new Error('the collector did not accept it')),
     );
   });
 
-/** What went wrong, in the words of the first that knows any: a host with two addresses gives two errors and no message. */
-function whyOf(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return whyOf(error.errors[0]);
+/** Describes an export error. A host with two addresses produces an `AggregateError` without a message, so its first error is used. */
+function describeError(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '') return describeError(error.errors[0]);
   if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
   if (!(error instanceof Error)) return String(error);
-  // Errors of gRPC begin with their code, which is a small number.
+  // A gRPC error has a code below 100, and its message already begins with that code.
   return 'code' in error && Number(error.code) >= 100 ? `HTTP ${error.code} ${error.message}` : error.message;
 }
 
-/** The reason, and what to do about it, unless the reason says so itself. */
-function withAdvice(why: string): string {
-  if (why.includes('Please')) return why;
-  const advice = /^HTTP 40[13]/.test(why)
-    ? 'set its credentials in OTEL_EXPORTER_OTLP_HEADERS'
-    : /^HTTP 404/.test(why)
-      ? 'set OTEL_EXPORTER_OTLP_ENDPOINT to the address before /v1/traces'
-      : 'start an OpenTelemetry collector there, or set OTEL_EXPORTER_OTLP_ENDPOINT';
-  return `${why.replace(/\.$/, '')}. Please ${advice}.`;
+function adviceFor(reason: string): string {
+  if (/^HTTP 40[13]/.test(reason)) return 'set its credentials in OTEL_EXPORTER_OTLP_HEADERS';
+  if (/^HTTP 404/.test(reason)) return 'set OTEL_EXPORTER_OTLP_ENDPOINT to the address before /v1/traces';
+  return 'start an OpenTelemetry collector there, or set OTEL_EXPORTER_OTLP_ENDPOINT';
+}
+
+/** Appends advice to a reason, unless it already has some. */
+function withAdvice(reason: string): string {
+  return reason.includes('Please') ? reason : `${reason.replace(/\.$/, '')}. Please ${adviceFor(reason)}.`;
 }
 
 /**
- * Sends the run as one trace, batch after batch, to where the standard variables of OpenTelemetry say.
- * @returns what was sent, for a person
- * @throws an error with the reason and how to send it again
+ * Sends the run as a trace, in batches, to the collector that the standard OpenTelemetry variables configure.
+ * @returns a message for the user about what was sent
+ * @throws an error with the reason, and the command that sends the trace again
  */
 export async function sendTrace(assessment: Assessment): Promise<string> {
   const { document, view } = assessment;
@@ -59,7 +59,7 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
     const exporter = await exporterFor(protocol);
     try {
       for (const batch of batches(traceSpans(assessment))) {
-        await exported(exporter, batch);
+        await exportBatch(exporter, batch);
         sent += batch.length;
       }
     } finally {
@@ -68,7 +68,7 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
   } catch (cause) {
     const after = sent === 0 ? '' : ` after ${plural(sent, 'span')}`;
     const lines = [
-      `Failed to send the trace to ${endpoint}${after}: ${withAdvice(whyOf(cause))}`,
+      `Failed to send the trace to ${endpoint}${after}: ${withAdvice(describeError(cause))}`,
       ...sdk.warnings,
       ...(document.record === null ? [] : [`To send it again: aisbf-check judge ${document.record} --report otlp`]),
     ];

@@ -9,11 +9,11 @@ const digest = (text: string, digits: number): string => hash('sha256', text, 'h
 const contextIn = ({ traceparent }: Observation): SpanContext | null => (traceparent === undefined ? null : parseTraceParent(traceparent));
 
 /**
- * The ids of a run's spans: those that the nodes were sent, so that their own spans belong to ours. What was sent to no node gets ids that follow from
- * the record, so that the same run exported twice is the same trace.
+ * Provides the ids of a run's spans. A probe keeps the ids that it sent in its `traceparent` header, so that the node's spans join our trace. All other
+ * ids are hashed from the record, so that exporting a run twice produces the same trace.
  */
 export class SpanIds {
-  /** One, but in a record that was merged from several runs. */
+  /** A run has one trace id. A record that was merged from several runs has several. */
   readonly traceIds: readonly [string, ...string[]];
 
   constructor({ started, observations }: Pick<RunRecord, 'started' | 'observations'>) {
@@ -21,18 +21,18 @@ export class SpanIds {
     this.traceIds = [first ?? digest(`${started.cluster.name} ${started.seed} ${started.at}`, 32), ...others];
   }
 
-  /** Of the whole run, in one of its traces. */
+  /** Returns the context of the root span in one of the run's traces. */
   run(traceId: string): SpanContext {
-    return derived(traceId, 'run');
+    return hashedContext(traceId, 'run');
   }
 
-  /** @param nth place of the observation in the record */
-  probe(observation: Observation, nth: number): SpanContext {
-    return contextIn(observation) ?? derived(this.traceIds[0], `${nth} ${observation.question.key}`);
+  /** Returns the context of a probe's span. `index` is the position of the observation in the record. */
+  probe(observation: Observation, index: number): SpanContext {
+    return contextIn(observation) ?? hashedContext(this.traceIds[0], `${index} ${observation.question.key}`);
   }
 }
 
-const derived = (traceId: string, text: string): SpanContext => ({
+const hashedContext = (traceId: string, text: string): SpanContext => ({
   traceId,
   spanId: digest(`${traceId} ${text}`, 16),
   traceFlags: TraceFlags.SAMPLED,

@@ -3,7 +3,7 @@ import { hrTimeDuration, type InstrumentationScope, millisToHrTime } from '@open
 import type { Resource } from '@opentelemetry/resources';
 import type { ReadableSpan, TimedEvent } from '@opentelemetry/sdk-trace';
 
-/** A span that has ended, as a run record knows it. Times are milliseconds since the epoch. */
+/** A finished span, reconstructed from a run record. Times are milliseconds since the epoch. */
 export interface PastSpan {
   readonly name: string;
   readonly kind: SpanKind;
@@ -17,23 +17,23 @@ export interface PastSpan {
   readonly events?: readonly TimedEvent[];
 }
 
-/** Links beyond this number are counted only; the SDK's own limit. */
+/** Further links are dropped and counted. The SDK has the same limit. */
 const MAX_LINKS = 128;
 
-/** Who made the spans of a run. Exporters group them by these very objects, so all spans share them. */
+/** The producer of a run's spans. Exporters group spans by the identity of these objects, so all spans must share them. */
 export interface Maker {
   readonly resource: Resource;
   readonly instrumentationScope: InstrumentationScope;
 }
 
-/** Exporters of the SDK's first major version (0.57 and older) read the same under these names. */
-interface ReadableByAll extends ReadableSpan {
+/** Adds the older field names that exporters of SDK 1.x (exporter version 0.57 and older) read. */
+interface CompatibleSpan extends ReadableSpan {
   readonly instrumentationLibrary: InstrumentationScope;
   readonly parentSpanId?: string;
 }
 
-/** The span as exporters take it from the SDK, which itself can only time what happens now. */
-export function readableSpan(span: PastSpan, maker: Maker): ReadableByAll {
+/** Converts a span to the form that exporters accept. It is built by hand, because the SDK can only time spans that happen now. */
+export function readableSpan(span: PastSpan, producer: Maker): CompatibleSpan {
   const { name, kind, context, parent, status, attributes, links = [], events = [] } = span;
   const [startTime, endTime] = [millisToHrTime(span.fromMs), millisToHrTime(span.toMs)];
   return {
@@ -49,8 +49,8 @@ export function readableSpan(span: PastSpan, maker: Maker): ReadableByAll {
     attributes: Object.fromEntries(Object.entries(attributes).filter(([, value]) => value !== undefined)),
     links: links.slice(0, MAX_LINKS),
     events: [...events],
-    ...maker,
-    instrumentationLibrary: maker.instrumentationScope,
+    ...producer,
+    instrumentationLibrary: producer.instrumentationScope,
     droppedAttributesCount: 0,
     droppedEventsCount: 0,
     droppedLinksCount: Math.max(0, links.length - MAX_LINKS),

@@ -21,20 +21,20 @@ function spansOf(observations: readonly Observation[], cases: readonly JudgedCas
   return [...traceSpans({ view, document, causes: new Map(cases.map(({ id }) => [id, [finding]])) })];
 }
 
-test('what was not sent has no span: it was withheld, or its place is known to be silent', () => {
+test('a probe has no span if it was withheld, or if its target was known to be unreachable', () => {
   const sent = { ...observed(httpRequest('n1')), ...traced(1) };
   const known = observed(httpRequest('n2'));
   const withheld: Observation = { ...known, outcome: { kind: 'withheld', because: 'budget', detail: 'spent' } };
   expect(spansOf([sent, known, withheld]).map((span) => span.spanContext().traceId)).toEqual([TRACE, TRACE]);
 });
 
-test('a record without any traceparent has its requests all the same', () => {
+test('requests get spans even if the record has no traceparent', () => {
   const [first, second] = [spansOf([observed(httpRequest('n1'))]), spansOf([observed(httpRequest('n1'))])];
   expect(first.map(({ name }) => name)).toEqual(['run shop', 'GET /health']);
   expect(first.map((span) => span.spanContext())).toEqual(second.map((span) => span.spanContext()));
 });
 
-test('a record merged from two runs gives two traces, each with a span of the run above its probes', () => {
+test('a record merged from two runs gives two traces, each with a root span above its probes', () => {
   const other = TRACE.replaceAll('4', '5');
   const [here, there] = [1, 2].map((nth) => ({ ...observed(httpRequest(`n${nth}`)), ...traced(nth) }));
   if (here === undefined || there === undefined) throw new Error('there are two');
@@ -48,7 +48,7 @@ test('a record merged from two runs gives two traces, each with a span of the ru
   expect(spans.slice(2).map(({ parentSpanContext }) => parentSpanContext)).toEqual(spans.slice(0, 2).map((span) => span.spanContext()));
 });
 
-test('of a probe that was sent twice the last response was judged', () => {
+test('only the last response of a repeated probe decides test cases', () => {
   const request = httpRequest('n1');
   const failed = judged({ check: 'node-health', node: 'n1' }, 'fail', 'it is ill', [request.key]);
   const twice = [1, 2].map((nth) => ({ ...observed(request), ...answered(200), ...traced(nth), attempt: nth }));
@@ -63,7 +63,7 @@ test('of a probe that was sent twice the last response was judged', () => {
   ]);
 });
 
-test('a request belongs to the canary row that it was sent for, unless it was there before', () => {
+test('a request is nested under its canary probe, unless it was sent earlier', () => {
   const stimulus = httpRequest('n1');
   const bracket: Observation = {
     ...observed({
@@ -88,7 +88,7 @@ test('a request belongs to the canary row that it was sent for, unless it was th
   expect(second?.parentSpanContext).toEqual(outer?.spanContext());
 });
 
-test('a check looked at it: a server that fails is an error, a refusal alone is none', () => {
+test('an evaluated 5xx response is an error, but a rejection alone is not', () => {
   const looked = judged({ check: 'node-models', node: 'n2' }, 'pass', 'all is well', ['another probe', 'http/n2']);
   const responses = [500, 403].map((status, nth) => ({ ...observed(httpRequest('n2')), ...answered(status), ...traced(nth) }));
   expect(spansOf(responses, [looked]).map(({ status }) => status)).toMatchObject([
@@ -99,7 +99,7 @@ test('a check looked at it: a server that fails is an error, a refusal alone is 
   expect(spansOf(responses)[1]?.status).toEqual({ code: SpanStatusCode.UNSET });
 });
 
-test('an address loses its query, its user and names that were made up', () => {
+test('a URL omits the query, the user name and generated names', () => {
   const paths = ['/api/u/alice/models?key=secret', '/dashboard/api/rotation/aisbf-check-8bef6e5de192'];
   const [, own, madeUp] = spansOf(paths.map((path, nth) => ({ ...observed(httpRequest('n2', { path })), ...traced(nth) })));
   expect(own).toMatchObject({
@@ -109,7 +109,7 @@ test('an address loses its query, its user and names that were made up', () => {
   expect(madeUp?.name).toBe('GET /dashboard/api/rotation/{name}');
 });
 
-test('more failed test cases than a span may have links are counted', () => {
+test('links beyond the limit of a span are counted as dropped', () => {
   const request = httpRequest('n1');
   const cases = Array.from({ length: 200 }, (_, nth) => judged({ check: 'node-health', part: `${nth}` }, 'fail', 'ill', [request.key]));
   const [run, probe] = spansOf([{ ...observed(request), ...traced(1) }], cases);

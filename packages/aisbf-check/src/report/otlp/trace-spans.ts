@@ -12,24 +12,27 @@ import { runSpan } from './run-span.js';
 import { readableSpan } from './span.js';
 import { SpanIds } from './span-ids.js';
 
-/** Who made the trace: aisbf-check, for this cluster. `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` add to it and win. */
+/** Describes aisbf-check and the cluster as the trace's resource. `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` override these attributes. */
 function resourceOf({ tool, cluster }: RunStarted): Resource {
-  const own = resourceFromAttributes({
+  const toolResource = resourceFromAttributes({
     [ATTR_SERVICE_NAME]: 'aisbf-check',
     [ATTR_SERVICE_VERSION]: tool,
     [ATTR_DEPLOYMENT_ENVIRONMENT_NAME]: cluster.environment,
     'aisbf_check.cluster': cluster.name,
   });
   return defaultResource()
-    .merge(own)
+    .merge(toolResource)
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-/** What was withheld was never sent, and neither was what a place known to be silent would have been asked. */
+/**
+ * Whether a probe was really sent. A withheld probe was not. In a traced run, neither was an HTTP probe without a `traceparent`: its target was
+ * already known to be unreachable.
+ */
 const wasSent = ({ question, outcome, traceparent }: Observation, isTraced: boolean): boolean =>
   outcome.kind === 'answered' || (outcome.kind === 'unanswered' && !(isTraced && question.kind === 'http' && traceparent === undefined));
 
-/** From the first request to the end of the run, in milliseconds since the epoch. */
+/** Returns the time range that covers the run and all its requests, in milliseconds since the epoch. */
 function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>): { readonly fromMs: number; readonly toMs: number } {
   let fromMs = Date.parse(record.started.at);
   let toMs = record.ended === undefined ? fromMs : Date.parse(record.ended.at);
@@ -41,32 +44,32 @@ function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>):
   return { fromMs, toMs };
 }
 
-/** A run as one trace: its own span first, then one for each probe that was sent. */
+/** Yields the spans of a run: the root span first, and then one for each probe that was sent. */
 export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const { record, cells, seen } = assessment.view;
   const { started, observations } = record;
   const ids = new SpanIds(record);
   const isTraced = observations.some(({ traceparent }) => traceparent !== undefined);
   const contexts = new Map<Observation, SpanContext>();
-  for (const [nth, observation] of observations.entries()) {
-    if (wasSent(observation, isTraced)) contexts.set(observation, ids.probe(observation, nth));
+  for (const [index, observation] of observations.entries()) {
+    if (wasSent(observation, isTraced)) contexts.set(observation, ids.probe(observation, index));
   }
   const contextOf = (observation: Observation | undefined) => (observation === undefined ? undefined : contexts.get(observation));
-  const maker = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
+  const producer = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
   const times = timesOf(assessment, contexts.keys());
   for (const traceId of ids.traceIds) {
     const run = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(seen.get(key)));
-    yield readableSpan(run, maker);
+    yield readableSpan(run, producer);
   }
-  const outer = outerProbes(observations);
-  const judged = judgedOn(cells);
+  const outerProbeOf = outerProbes(observations);
+  const usageByKey = judgedOn(cells);
   for (const [observation, context] of contexts) {
     const { key } = observation.question;
-    const last = judged.get(key);
-    // Sent several times, a probe decides by its last response.
-    const judgedHere = last === undefined || seen.get(key) === observation ? last : { ...last, decided: [] };
-    const around = contextOf(outer.get(observation));
-    const parent = around?.traceId === context.traceId ? around : ids.run(context.traceId);
-    yield readableSpan(probeSpan(observation, { context, parent }, judgedHere, started.cluster), maker);
+    const usage = usageByKey.get(key);
+    // If a probe was sent several times, only its last response decides test cases.
+    const usageOfAttempt = usage === undefined || seen.get(key) === observation ? usage : { ...usage, decided: [] };
+    const outerContext = contextOf(outerProbeOf.get(observation));
+    const parent = outerContext?.traceId === context.traceId ? outerContext : ids.run(context.traceId);
+    yield readableSpan(probeSpan(observation, { context, parent }, usageOfAttempt, started.cluster), producer);
   }
 }

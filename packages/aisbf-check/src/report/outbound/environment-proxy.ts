@@ -8,37 +8,37 @@ import { type Failure, ServiceError } from './service-error.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const settingIn = (env: Environment) => resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
+const proxySettingOf = (env: Environment) => resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
 
-/** Variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. They may be meant for other programs, and must not stop a page. */
+/** Lists proxy variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. They may be meant for other programs, so they must not block an alert. */
 export const unusableProxyVariables = (env: Environment): readonly string[] =>
-  PROXY_VARIABLES.filter((name) => !settingIn({ [name]: env[name] }).ok);
+  PROXY_VARIABLES.filter((name) => !proxySettingOf({ [name]: env[name] }).ok);
 
-/** The proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY choose for an address; undefined: it is reached directly. */
+/** Returns the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY select for an address, or undefined for a direct connection. */
 export function environmentProxy(address: string, env: Environment): ProxyServer | undefined {
-  const setting = settingIn({ ...env, ...Object.fromEntries(unusableProxyVariables(env).map((name) => [name, undefined])) });
+  const setting = proxySettingOf({ ...env, ...Object.fromEntries(unusableProxyVariables(env).map((name) => [name, undefined])) });
   return setting.ok ? proxyFor(address, setting.value) : undefined;
 }
 
-/** Begins a request to the proxy itself, with its credentials. */
+/** Starts a request to the proxy itself, with its credentials. */
 export function requestToProxy(
   { url, login }: ProxyServer,
   options: Pick<RequestOptions, 'method' | 'path' | 'signal' | 'timeout'>,
   headers: Readonly<Record<string, string>>,
 ): ClientRequest {
   const credentials = login === undefined ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login.reveal()).toString('base64')}` };
-  const all = { ...options, headers: { ...headers, ...credentials }, agent: false };
+  const requestOptions = { ...options, headers: { ...headers, ...credentials }, agent: false };
   const { protocol, hostname } = new URL(url);
-  if (protocol === 'http:') return plainRequest(url, all);
+  if (protocol === 'http:') return plainRequest(url, requestOptions);
   // The proxy's certificate is for its own name, not for that in the Host header.
-  return tlsRequest(url, { ...all, servername: hostname.startsWith('[') || isIP(hostname) !== 0 ? '' : hostname });
+  return tlsRequest(url, { ...requestOptions, servername: hostname.startsWith('[') || isIP(hostname) !== 0 ? '' : hostname });
 }
 
-/** @param what what the proxy did: `is unreachable` */
-export const proxyFailure = ({ url }: ProxyServer, what: string, failure: Failure = {}): ServiceError =>
-  new ServiceError(`the proxy ${url} ${what}`, { advice: 'check HTTPS_PROXY and HTTP_PROXY, or add the host to NO_PROXY', ...failure });
+/** Creates an error about the proxy. `problem` completes the sentence "the proxy URL ...", for example with `is unreachable`. */
+export const proxyFailure = ({ url }: ProxyServer, problem: string, failure: Failure = {}): ServiceError =>
+  new ServiceError(`the proxy ${url} ${problem}`, { advice: 'check HTTPS_PROXY and HTTP_PROXY, or add the host to NO_PROXY', ...failure });
 
-/** The proxy responded in place of the service. 407 asks for its own credentials (RFC 9110, 15.5.8 "407 Proxy Authentication Required"). */
+/** Creates the error for a request that the proxy rejected. Status 407 means that the proxy itself needs credentials (RFC 9110, 15.5.8). */
 export function proxyRefusal(proxy: ProxyServer, host: string, status: number): ServiceError {
   if (status === 407) return proxyFailure(proxy, `${proxy.login === undefined ? 'requires' : 'rejects the'} credentials (HTTP 407)`);
   const isTemporary = status >= 500;

@@ -1,4 +1,4 @@
-/** Requests to services outside the cluster: proxy variables, time limit, retries, and the cause of a failure. */
+/** This module sends requests to services outside the cluster. It handles proxy variables, time limits, retries and error messages. */
 
 export { environmentProxy } from './environment-proxy.js';
 export { proxyAgents } from './proxy-agents.js';

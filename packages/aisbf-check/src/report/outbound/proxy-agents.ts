@@ -6,11 +6,11 @@ import type { ProxyServer } from '../../cluster-file/cluster.js';
 import { type Environment, environmentProxy, proxyFailure, proxyRefusal, requestToProxy } from './environment-proxy.js';
 import { causeOf } from './service-error.js';
 
-/** Shorter than the limit of a request, so that the message names the proxy. */
+/** This is shorter than the time-out of a request, so that the error message names the proxy. */
 const CONNECT_TIMEOUT_MS = 8_000;
 
-/** Any 2xx opens the tunnel (RFC 9110, 9.3.6 "CONNECT"). */
-function tunnel(proxy: ProxyServer, host: string, signal: AbortSignal | undefined): Promise<Duplex> {
+/** Opens a tunnel to `host` through the proxy. Any 2xx status means success (RFC 9110, 9.3.6 "CONNECT"). */
+function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | undefined): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const request = requestToProxy(proxy, { method: 'CONNECT', path: host, signal, timeout: CONNECT_TIMEOUT_MS }, { host });
     request.on('timeout', () => request.destroy(new Error('timed out')));
@@ -24,6 +24,7 @@ function tunnel(proxy: ProxyServer, host: string, signal: AbortSignal | undefine
   });
 }
 
+/** Patches an agent so that it connects through a tunnel to each host for which the environment selects a proxy. */
 function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: AbortSignal | undefined): T {
   const connect = agent.createConnection.bind(agent);
   const isTls = agent instanceof TlsAgent;
@@ -31,17 +32,17 @@ function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: A
     const host = `${isIPv6(options.host ?? '') ? `[${options.host}]` : options.host}:${options.port}`;
     const proxy = environmentProxy(`${isTls ? 'https' : 'http'}://${host}`, env);
     if (proxy === undefined) return connect(options, done);
-    const secured = (socket: Duplex): Duplex => {
+    const addTlsIfNeeded = (socket: Duplex): Duplex => {
       const overTunnel: RequestOptions & { readonly socket: Duplex } = { ...options, socket };
       const connection = isTls ? connect(overTunnel) : socket;
       if (!connection) throw proxyFailure(proxy, 'opened a tunnel that cannot be used');
       return connection;
     };
-    tunnel(proxy, host, signal)
-      .then(secured)
+    openTunnel(proxy, host, signal)
+      .then(addTlsIfNeeded)
       .then(
         (socket) => done?.(null, socket),
-        // Node ignores the socket beside an error; its types require one.
+        // Node ignores the socket if there is an error, but its types require one.
         (error: Error) => done?.(error, new Socket()),
       );
     return undefined;
@@ -49,7 +50,7 @@ function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: A
   return agent;
 }
 
-/** Agents that follow the proxy variables, host by host: Node 20 and the SDKs of AWS and OpenTelemetry do not read them. */
+/** Creates HTTP agents that apply the proxy variables for each host. Node 20 and the AWS and OpenTelemetry SDKs do not read those variables. */
 export const proxyAgents = (
   env: Environment,
   options: AgentOptions = {},

@@ -5,10 +5,10 @@ import { ServiceError } from './service-error.js';
 const MAX_ATTEMPTS = 3;
 const FIRST_PAUSE_MS = 500;
 
-/** For all that is sent side by side. Leaves two of the promised 30 seconds to close connections and store what was accepted. */
+/** All concurrent deliveries share this limit. It leaves 2 s of the documented 30 s to close connections and store what was delivered. */
 const TIME_LIMIT_MS = 28_000;
 
-/** When sending ends, delivered or not. */
+/** A deadline after which sending stops, whether or not everything was delivered. */
 export interface TimeLimit {
   readonly signal: AbortSignal;
   leftMs(): number;
@@ -20,12 +20,12 @@ export function startTimeLimit(ms = TIME_LIMIT_MS): TimeLimit {
 }
 
 /**
- * How long a response asks us to wait. Slack and GitHub send `Retry-After` in seconds, HTTP also allows a date. GitHub may instead say when its
- * limit is reset, or only name a secondary rate limit, which means a minute (https://docs.slack.dev/apis/web-api/rate-limits;
+ * Returns how long a response tells the client to wait. `Retry-After` holds seconds (Slack, GitHub) or a date. GitHub may instead send the time at which
+ * its limit resets, or only mention a secondary rate limit, which means 1 minute (https://docs.slack.dev/apis/web-api/rate-limits;
  * https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api, "Exceeding the rate limit").
  */
 export function retryAfterMs(headers: IncomingHttpHeaders, body: string): number | undefined {
-  // By the server's clock: ours may differ.
+  // Use the server's clock, because ours may differ.
   const now = Date.parse(headers.date ?? '') || Date.now();
   const after = headers['retry-after'] ?? '';
   const waits = [
@@ -37,7 +37,7 @@ export function retryAfterMs(headers: IncomingHttpHeaders, body: string): number
   return wait === undefined ? undefined : Math.max(wait, FIRST_PAUSE_MS);
 }
 
-/** Repeats what failed temporarily. A wait that the service asked for uses up no attempt; one that would pass the limit is not begun. */
+/** Retries `send` after temporary failures. A wait that the service requested does not count as an attempt. Gives up if a wait would pass the deadline. */
 export async function withRetries<T>(send: () => Promise<T>, limit: TimeLimit): Promise<T> {
   for (let failures = 0; ; ) {
     try {

@@ -22,16 +22,16 @@ const MAX_QUOTE_LENGTH = 200;
 /** An HTTP request to an outside service. */
 export interface ServiceRequest {
   readonly method: string;
-  /** Names in lower case. */
+  /** Header names must be in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
 }
 
-/** What all requests of one delivery share. */
+/** The settings that all requests of one delivery share. */
 export interface SendContext {
   readonly env: Environment;
   readonly signal: AbortSignal;
-  /** Takes secrets out of a response before it is shortened and quoted. */
+  /** Removes secrets from a response before it is truncated and quoted in an error. */
   readonly redact?: (text: string) => string;
 }
 
@@ -41,16 +41,16 @@ interface Reply {
   readonly body: string;
 }
 
-/** Plain HTTP is handed to a proxy, not tunnelled: many allow CONNECT to port 443 only. */
+/** Returns the proxy for a plain HTTP URL. Such requests are forwarded and not tunnelled, because many proxies allow CONNECT only to port 443. */
 const forwardingProxy = (url: URL, env: Environment): ProxyServer | undefined =>
   url.protocol === 'http:' ? environmentProxy(url.href, env) : undefined;
 
-function begin(url: URL, { method, headers: own }: ServiceRequest, { env, signal }: SendContext): ClientRequest {
+function startRequest(url: URL, { method, headers: requestHeaders }: ServiceRequest, { env, signal }: SendContext): ClientRequest {
   const login = `${decoded(url.username)}:${decoded(url.password)}`;
   const headers = {
     'user-agent': 'aisbf-check',
     ...(login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
-    ...own,
+    ...requestHeaders,
   };
   const path = `${url.origin}${url.pathname}${url.search}`;
   const proxy = forwardingProxy(url, env);
@@ -59,22 +59,22 @@ function begin(url: URL, { method, headers: own }: ServiceRequest, { env, signal
   return tlsRequest(path, { method, headers, signal, agent: proxyAgents(env, {}, signal).httpsAgent });
 }
 
-function noResponse(url: URL, why: string, cause: unknown, env: Environment): ServiceError {
+function noResponseError(url: URL, reason: string, cause: unknown, env: Environment): ServiceError {
   const proxy = forwardingProxy(url, env);
-  if (proxy !== undefined) return proxyFailure(proxy, `does not respond (${why})`, { cause, isTemporary: true });
-  if (/self.signed|unable to (get|verify)/i.test(why))
-    return new ServiceError(`the certificate of ${url.host} is not trusted (${why})`, {
+  if (proxy !== undefined) return proxyFailure(proxy, `does not respond (${reason})`, { cause, isTemporary: true });
+  if (/self.signed|unable to (get|verify)/i.test(reason))
+    return new ServiceError(`the certificate of ${url.host} is not trusted (${reason})`, {
       cause,
       advice: 'name its authority in NODE_EXTRA_CA_CERTS',
     });
   const notes = unusableProxyVariables(env).map((name) => `; ${name} is ignored, as it names no HTTP proxy`);
-  return new ServiceError(`no response from ${url.host} (${why})${notes.join('')}`, { cause, isTemporary: true });
+  return new ServiceError(`no response from ${url.host} (${reason})${notes.join('')}`, { cause, isTemporary: true });
 }
 
-async function exchange(url: URL, request: ServiceRequest, { env, signal: limit }: SendContext): Promise<Reply> {
+async function sendOnce(url: URL, request: ServiceRequest, { env, signal: limit }: SendContext): Promise<Reply> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    const sent = begin(url, request, { env, signal: AbortSignal.any([limit, timeout]) });
+    const sent = startRequest(url, request, { env, signal: AbortSignal.any([limit, timeout]) });
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
       sent.on('response', resolve).on('error', reject).end(request.body),
     );
@@ -86,35 +86,36 @@ async function exchange(url: URL, request: ServiceRequest, { env, signal: limit 
     return { status: response.statusCode ?? 0, headers: response.headers, body };
   } catch (cause) {
     if (cause instanceof ServiceError) throw cause;
-    throw noResponse(url, timeout.aborted || limit.aborted ? 'timed out' : causeOf(cause), cause, env);
+    throw noResponseError(url, timeout.aborted || limit.aborted ? 'timed out' : causeOf(cause), cause, env);
   }
 }
 
-function withoutAddress(text: string, { pathname, search }: URL): string {
-  // One by one: an HTML page has &amp; between them.
+/** Masks the path and the query of a URL wherever they occur in a text. */
+function maskUrl(text: string, { pathname, search }: URL): string {
+  // Each parameter is masked separately too, because an HTML page writes &amp; between them.
   const parameters = search.split(/[?&]/).filter((parameter) => parameter !== '');
-  const rest = pathname === '/' ? text : text.replaceAll(`${pathname}${search}`, '/…').replaceAll(pathname, '/…');
-  return parameters.reduce((shown, parameter) => shown.replaceAll(parameter, '…'), rest);
+  const withoutPath = pathname === '/' ? text : text.replaceAll(`${pathname}${search}`, '/…').replaceAll(pathname, '/…');
+  return parameters.reduce((shown, parameter) => shown.replaceAll(parameter, '…'), withoutPath);
 }
 
-/** 429 and 5xx are worth another attempt, 400 is not (PagerDuty, "Events API v2 Overview", "Response Codes & Retry Logic"). */
-function refusal(url: URL, { status, headers, body }: Reply, { env, redact = (text) => text }: SendContext): ServiceError {
+/** Creates the error for a rejected request. 429 and 5xx are retried, and 400 is not (PagerDuty, "Events API v2 Overview", "Response Codes & Retry Logic"). */
+function rejectionError(url: URL, { status, headers, body }: Reply, { env, redact = (text) => text }: SendContext): ServiceError {
   const proxy = forwardingProxy(url, env);
   if (proxy !== undefined && status === 407) return proxyRefusal(proxy, url.host, status);
   const wait = [403, 429, 503].includes(status) ? retryAfterMs(headers, body) : undefined;
   const text = redact(body).trim();
   // Error pages repeat the path or the query, which hold a webhook's secret.
-  const safe = withoutAddress(text, url);
+  const safe = maskUrl(text, url);
   const [line = ''] = (safe.startsWith('{') ? safe.replace(/\s+/g, ' ') : safe).split(/\r?\n/, 1);
   const quote = status < 400 ? 'a redirect' : line.slice(0, MAX_QUOTE_LENGTH);
-  const why = [
+  const messageParts = [
     `HTTP ${status}`,
     quote === '' ? '' : ` (${quote})`,
     proxy === undefined ? '' : ` through the proxy ${proxy.url}`,
     wait === undefined ? '' : `, retry after ${Math.ceil(wait / 1000)} s`,
   ];
   const isTemporary = wait !== undefined || status === 408 || status === 429 || status >= 500;
-  return new ServiceError(why.join(''), { status, isTemporary, retryAfterMs: wait });
+  return new ServiceError(messageParts.join(''), { status, isTemporary, retryAfterMs: wait });
 }
 
 function httpUrl(address: string, base?: string): URL {
@@ -123,12 +124,12 @@ function httpUrl(address: string, base?: string): URL {
   throw new ServiceError('not a valid address: it must begin with https:// or http://');
 }
 
-/** After 301 or 302 clients turn a POST into a GET: a login page would then count as a delivered message. */
+/** A POST does not follow 301 or 302. It would become a GET, and a login page would then count as a delivered message. */
 const isFollowed = (status: number, method: string): boolean => [307, 308, ...(method === 'POST' ? [] : [301, 302])].includes(status);
 
 /**
- * Sends one request, through the proxy of the environment.
- * @returns the body of the response that accepted it
+ * Sends one request to an outside service, through the proxy of the environment. It follows redirects, but sends `authorization` only to the original origin.
+ * @returns the body of the successful response
  * @throws {ServiceError}
  */
 export async function sendRequest(address: string, request: ServiceRequest, context: SendContext): Promise<string> {
@@ -136,12 +137,12 @@ export async function sendRequest(address: string, request: ServiceRequest, cont
   const { origin } = url;
   const { authorization: _, ...anonymous } = request.headers;
   for (let redirects = 0; ; redirects += 1) {
-    const reply = await exchange(url, url.origin === origin ? request : { ...request, headers: anonymous }, context);
+    const reply = await sendOnce(url, url.origin === origin ? request : { ...request, headers: anonymous }, context);
     const { status, headers } = reply;
-    // 303: it was processed, and the result is elsewhere.
+    // 303 means that the request was processed, and that its result is at another address.
     if (status < 300 || status === 303) return reply.body;
     if (!isFollowed(status, request.method) || headers.location === undefined || redirects === MAX_REDIRECTS)
-      throw refusal(url, reply, context);
+      throw rejectionError(url, reply, context);
     url = httpUrl(headers.location, url.href);
   }
 }

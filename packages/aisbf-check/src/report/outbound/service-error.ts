@@ -1,16 +1,16 @@
-/** What a sender needs to know to try again. */
+/** The details of a failed request, from which the sender decides whether to retry. */
 export interface Failure extends ErrorOptions {
-  /** Of the service's response. Absent: there was none. */
+  /** The HTTP status. It is absent if there was no response. */
   readonly status?: number;
   /** Whether another attempt may succeed. */
   readonly isTemporary?: boolean;
   /** How long the service wants us to wait. */
   readonly retryAfterMs?: number | undefined;
-  /** What follows "Please", if the cause is not in the service's own settings. */
+  /** The text that follows "Please" in the message. It is set if the cause lies outside the service's own settings, for example at a proxy. */
   readonly advice?: string | undefined;
 }
 
-/** An outside service did not accept something. The message is the cause alone, and never holds an address's path or credentials. */
+/** An outside service did not accept a request. The message holds only the cause, and never the path or credentials of a URL. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
 
@@ -22,12 +22,12 @@ export class ServiceError extends Error {
   }
 }
 
-/** The cause in one line. A host with two addresses gives two errors and no message. */
+/** Returns an error's message as one line. A host with two addresses produces an `AggregateError` without a message, so its first error is used. */
 export function causeOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return causeOf(error.errors[0]);
   return (error instanceof Error ? error.message : String(error)).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
 }
 
-/** `CAUSE. Please ADVICE`, with the error's own advice if it has one. */
+/** Returns `CAUSE. Please ADVICE`. The error's own advice takes precedence over `advice`. */
 export const causeAndAdvice = (error: unknown, advice: string): string =>
   `${causeOf(error)}. Please ${(error instanceof ServiceError ? error.failure.advice : undefined) ?? advice}`;

@@ -1,13 +1,13 @@
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 
-/** A spec in flow style or JSON can stand on one very long line. */
+/** A spec in flow style or JSON can be one very long line. */
 const MAX_LINE_LENGTH = 110;
 const CHARACTERS_BEFORE_CARET = 40;
 
 /** Each control character becomes one space, so that the caret stays in its column. */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\ufeff]/gu, ' ').trimEnd();
 
-/** The part of a line that is shown, and the offset of the location in that part. */
+/** Returns the part of a line to show, and the offset of the location in that part. */
 function excerpt({ text, column }: SourceLocation): { readonly text: string; readonly offset: number } {
   const line = printable(text);
   const offset = Math.min(Math.max(0, column - 1), line.length);
@@ -18,8 +18,8 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
 }
 
 /**
- * Shows the line that failed, below the first lines of its spec and of its step. The lines come from the record, because the file may have
- * changed since the run, or be on another machine. An export has no lines, and so no frame.
+ * Renders a code frame: the first lines of the spec and of its step, then the failed line with a caret. The lines come from the record, because the file
+ * may have changed or be on another machine. Returns undefined for an exported record, which has no source lines.
  */
 export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
   if (failed.text === '') return undefined;

@@ -4,13 +4,13 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { casesBySpec, isSpecCase } from './spec-cases.js';
 
-interface Explained {
+interface FindingsWithCauses {
   readonly findings: readonly Finding[];
   readonly causes: readonly Cause[];
 }
 
-/** Gives each finding the names of the specs that it explains. */
-export function withExplainedSpecs<T extends Explained>(diagnosis: T, view: RunView): T {
+/** Returns a copy of the diagnosis in which each finding lists the names of the specs whose failures it explains. */
+export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const notPassed = casesBySpec(view).flatMap(({ spec, cases }) =>
     cases.filter((testCase) => isSpecCase(testCase) && testCase.verdict.status !== 'pass').map(({ id }) => [id, spec.name] as const),
   );

@@ -3,7 +3,7 @@ import { SPECS_CHECK } from '../../model/spec.js';
 import { oneLine } from '../one-line.js';
 import { specTestName } from './test-name.js';
 
-/** A stored test case id for people. The id of a spec's test becomes its name, and every other id stays as it is. */
+/** Makes a stored test case id readable. The id of a spec's test becomes its name, and every other id stays as it is. */
 export function readableCaseId(id: CaseId): string {
   if (!id.startsWith(`${SPECS_CHECK}/`)) return id;
   const [, node, identity, , entry, part, vantage] = id.split('/').map((field) => (field === '-' ? undefined : decodeURIComponent(field)));

@@ -7,16 +7,17 @@ import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
 export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
 
-/** The specs of a run by name. The parts of a merged run may have had different files. */
+/** Indexes the specs of a run by name. Each vantage point of a merged run may have had different spec files. */
 const specsByName = oncePer(
   (view: RunView): ReadonlyMap<string, Spec> =>
     new Map([view, ...(view.vantages ?? [])].flatMap(({ ctx }) => ctx.cluster.specs ?? []).map((spec) => [spec.name, spec])),
 );
 
-/** The spec that a test case belongs to; undefined for a test case of another check. */
+/** Returns the spec that a test case belongs to, or undefined for a test case of another check. */
 export const specOf = (testCase: JudgedCase, view: RunView): Spec | undefined =>
   isSpecCase(testCase) ? specsByName(view).get(testCase.cell.part ?? '') : undefined;
 
+/** A short form is a route or consistency item of the cluster file. Reports show it like a spec. */
 const shortFormsByName = oncePer(
   (view: RunView): ReadonlyMap<string, ShortForm> =>
     new Map([view, ...(view.vantages ?? [])].flatMap(({ ctx }) => ctx.cluster.shortForms ?? []).map((form) => [form.name, form])),
@@ -34,7 +35,7 @@ export interface SpecCases {
   readonly cases: readonly JudgedCase[];
 }
 
-/** The specs that have test cases in this run, in the order of their files, and then the short forms. */
+/** Returns each spec that has test cases in this run, with those test cases. Specs come in file order, followed by the short forms. */
 export const casesBySpec = oncePer((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   const byName = groupedBy(all.length === 0 ? [] : view.cells, (testCase) => specOrShortFormOf(testCase, view)?.name ?? '');
@@ -54,7 +55,7 @@ export function failedAt(spec: Spec | ShortForm, { cell, verdict }: JudgedCase):
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');
 
-/** The fields of a spec's result that reports show. A result that any check may give, such as a time-out, lacks some of them. */
+/** Reads the fields that reports show from the data of a spec's result. A generic result, such as a time-out, lacks some of them. */
 export function specDataOf({ data }: TestResult) {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   const number = (value: unknown) => (typeof value === 'number' ? value : undefined);

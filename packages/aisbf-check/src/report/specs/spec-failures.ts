@@ -7,7 +7,7 @@ import { codeFrame } from './code-frame.js';
 import { casesBySpec, failedAt, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
-/** Tests of one spec that failed, or have no result, at the same place in its file. */
+/** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
 export interface SpecFailure {
   readonly spec: Spec | ShortForm;
   /** The test whose values and command are shown. */
@@ -19,13 +19,15 @@ export interface SpecFailure {
 export interface FailureDetails {
   readonly file: string;
   readonly at: SourceLocation;
-  /** `specs/app.yaml:9:15`. */
+  /** The position as text, such as `specs/app.yaml:9:15`. */
   readonly position: string;
-  /** `on aisbf-1 as shop, on aisbf-3 as shop`. */
+  /** Where the tests ran, such as `on aisbf-1 as shop, on aisbf-3 as shop`. */
   readonly targets: string;
+  /** The source lines around the failure. */
   readonly frame: string | undefined;
   /** Pairs of a label and a text: the reason, what was expected, and what was received. */
   readonly fields: readonly (readonly [label: string, text: string])[];
+  /** The command that repeats the request. */
   readonly command: string | undefined;
 }
 
@@ -34,7 +36,7 @@ const MAX_RECEIVED_VALUES = 3;
 const MAX_TEXT_LENGTH = 1_000;
 
 /**
- * The failed tests of specs, then the inconclusive ones.
+ * Groups the failed tests of specs by their position, followed by the inconclusive ones.
  * @param separately true gives each test an entry of its own
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
@@ -43,7 +45,7 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
   return (['fail', 'unknown'] as const).flatMap((status) =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
       const withStatus = cases.filter(({ verdict }) => verdict.status === status);
-      return [...groupedBy(withStatus, keyOf).values()].flatMap((alike) => (alike[0] ? [{ spec, first: alike[0], cases: alike }] : []));
+      return [...groupedBy(withStatus, keyOf).values()].flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
     }),
   );
 }
@@ -56,9 +58,9 @@ function targetsOf(cases: readonly JudgedCase[]): string {
 /** Nodes that fail at the same line may have returned different values. */
 function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] {
   const byValue = [...groupedBy(cases, ({ verdict }) => specDataOf(verdict).received ?? '')].filter(([value]) => value !== '');
-  return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, alike]) => {
+  return byValue.slice(0, MAX_RECEIVED_VALUES).map(([value, group]) => {
     const text = oneLine(value, MAX_TEXT_LENGTH);
-    return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(alike)})`];
+    return ['received', byValue.length === 1 ? text : `${text} (${targetsOf(group)})`];
   });
 }
 
@@ -82,14 +84,14 @@ export function failureDetails({ spec, first, cases }: SpecFailure, view: RunVie
   };
 }
 
-/** The details of one test; undefined unless it belongs to a spec, and failed or has no result. */
+/** Returns the failure details of one test. Returns undefined unless the test belongs to a spec, and failed or was inconclusive. */
 export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
   const { status } = testCase.verdict;
   const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(testCase, view) : undefined;
   return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
 }
 
-/** A failure as lines of plain text, for formats that have no layout of their own. */
+/** Renders a failure as plain text, for formats that have no layout of their own. */
 export const failureText = ({ position, frame, fields, command }: FailureDetails): string =>
   [
     position,

@@ -20,7 +20,7 @@ function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
   ];
 }
 
-/** The table of specs and their failures. It is empty for a run without specs. */
+/** Renders the table of specs and their failures as Markdown. Returns an empty string for a run without specs. */
 export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document): string {
   if (specs === undefined) return '';
   const { rows, rest } = specRows(specs, MAX_ROWS);
@@ -38,7 +38,7 @@ export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document)
   const failures = specFailures(view);
   return [
     `### Specs: ${statusCounts(specs)}`,
-    // A failed run has no headline that would say this.
+    // Skipped specs are normally counted in the headline, but a failed run has none.
     verdict === 'fail' ? lackingPermissionText(specs) : '',
     table.map(markdownRow).join('\n'),
     rest,

@@ -7,11 +7,11 @@ import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 /** One spec in a list, as plain text. Each format escapes it in its own way. */
 export interface SpecRow {
   readonly spec: SpecSummary;
-  /** `4 passed`, `1 of 4 failed`, `skipped: needs --allow spends`. */
+  /** For example `4 passed`, `1 of 4 failed` or `skipped: needs --allow spends`. */
   readonly result: string;
-  /** `48–61 ms`. It is empty if nothing was sent. */
+  /** For example `48–61 ms`. It is empty if nothing was sent. */
   readonly latency: string;
-  /** `met after 340 ms on aisbf-3, 120 ms on aisbf-2`. It is empty for a spec without `within`. */
+  /** For example `met after 340 ms on aisbf-3, 120 ms on aisbf-2`. It is empty for a spec without `within`. */
   readonly convergence: string;
 }
 
@@ -26,17 +26,17 @@ export const STATUS_WORDS: Readonly<Record<ResultStatus, string>> = {
 const MAX_NODES_IN_ROW = 8;
 
 function resultText({ status, severity, tests }: SpecSummary): string {
-  const alike = tests.filter((test) => test.status === status);
-  const share = alike.length === tests.length ? '' : `${alike.length} of ${tests.length} `;
+  const matching = tests.filter((test) => test.status === status);
+  const share = matching.length === tests.length ? '' : `${matching.length} of ${tests.length} `;
   if (status === 'pass') {
-    const flaky = alike.filter((test) => test.flaky).length;
-    return `${alike.length} passed${flaky === 0 ? '' : `, ${flaky} flaky`}`;
+    const flaky = matching.filter((test) => test.flaky).length;
+    return `${matching.length} passed${flaky === 0 ? '' : `, ${flaky} flaky`}`;
   }
   if (status === 'fail' || status === 'unknown')
-    return `${alike.length} of ${tests.length} ${STATUS_WORDS[status]}${status === 'fail' && severity === 'warning' ? ' (warning)' : ''}`;
-  const [first] = alike;
-  const why = first?.allow === undefined ? (first?.reason ?? '').replace(/^skipped:? /, '') : `needs --allow ${first.allow}`;
-  return `${share}${STATUS_WORDS[status]}: ${why}`;
+    return `${matching.length} of ${tests.length} ${STATUS_WORDS[status]}${status === 'fail' && severity === 'warning' ? ' (warning)' : ''}`;
+  const [first] = matching;
+  const reason = first?.allow === undefined ? (first?.reason ?? '').replace(/^skipped:? /, '') : `needs --allow ${first.allow}`;
+  return `${share}${STATUS_WORDS[status]}: ${reason}`;
 }
 
 export function latencyText(tests: readonly SpecTestSummary[]): string {
@@ -46,24 +46,24 @@ export function latencyText(tests: readonly SpecTestSummary[]): string {
   return fastest === slowest ? `${fastest} ms` : `${fastest}–${slowest} ms`;
 }
 
-/** The longest time that each node took in any of these tests, the slowest node first. */
+/** Lists the longest time that each node took to meet a `within` step in any of these tests, the slowest node first. */
 export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Number.POSITIVE_INFINITY): string {
   const longest = new Map<string, number>();
   for (const { convergedAfterMs = {} } of tests)
     for (const [node, ms] of Object.entries(convergedAfterMs)) longest.set(node, Math.max(ms, longest.get(node) ?? 0));
   if (longest.size === 0) return '';
   const shown = [...longest].sort(([, a], [, b]) => b - a).slice(0, maxNodes);
-  const rest = longest.size === shown.length ? '' : `, no later on ${plural(longest.size - shown.length, 'other node')}`;
-  return `met after ${shown.map(([node, ms]) => `${Math.round(ms)} ms on ${node}`).join(', ')}${rest}`;
+  const overflowNote = longest.size === shown.length ? '' : `, no later on ${plural(longest.size - shown.length, 'other node')}`;
+  return `met after ${shown.map(([node, ms]) => `${Math.round(ms)} ms on ${node}`).join(', ')}${overflowNote}`;
 }
 
-/** `2 failed, 10 passed`. */
+/** Counts specs by status, such as `2 failed, 10 passed`. */
 export function statusCounts(specs: readonly SpecSummary[]): string {
   const counts: Partial<Record<ResultStatus, number>> = countBy(specs, ({ status }) => status);
   return WORST_FIRST.flatMap((status) => (counts[status] === undefined ? [] : [`${counts[status]} ${STATUS_WORDS[status]}`])).join(', ');
 }
 
-/** The rows of at most `limit` specs, failing ones first, and a sentence that counts the others. */
+/** Returns the rows of at most `limit` specs, failing ones first. `rest` is a sentence that counts the other specs. */
 export function specRows(specs: readonly SpecSummary[], limit: number): { readonly rows: readonly SpecRow[]; readonly rest: string } {
   const sorted = worstFirst(specs, ({ status }) => [status]);
   const hidden = sorted.slice(limit);
@@ -78,7 +78,7 @@ export function specRows(specs: readonly SpecSummary[], limit: number): { readon
   };
 }
 
-/** `4 specs skipped: they need --allow spends.` It is empty if no spec lacks a permission. */
+/** Returns a text such as `4 specs skipped: they need --allow spends.`, or an empty string if no spec lacks a permission. */
 export function lackingPermissionText(specs: readonly SpecSummary[] = []): string {
   const needed = specs.flatMap(({ tests }) => tests.find(({ allow }) => allow !== undefined)?.allow ?? []);
   return Object.entries(countBy(needed, (allow) => allow))

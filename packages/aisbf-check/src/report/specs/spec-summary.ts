@@ -32,6 +32,7 @@ export interface SpecTestSummary {
   };
 }
 
+/** The result of one spec, with one test for each target and identity. */
 export interface SpecSummary {
   readonly name: string;
   readonly file: string;
@@ -73,7 +74,7 @@ function testSummary(spec: Spec | ShortForm, testCase: JudgedCase, view: RunView
   };
 }
 
-/** The `specs` list of the document. */
+/** Builds the `specs` list of the JSON document. */
 export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
   casesBySpec(view).map(({ spec, cases }) => ({
     name: spec.name,

@@ -14,7 +14,7 @@ const LABEL_WIDTH = 10;
 /** A longer name pushes its own result to the right, instead of widening every row. */
 const MAX_NAME_COLUMN = 60;
 
-/** One row for each spec, with its result and latency. It is empty for a run without specs. */
+/** Renders one row for each spec, with its result and latency. Returns an empty string for a run without specs. */
 export function renderSpecList({ specs, verdict }: Document, { style, width }: CasesOptions, all: boolean): string {
   if (specs === undefined) return '';
   const { rows, rest } = specRows(specs, all ? specs.length : MAX_ROWS);
@@ -28,7 +28,7 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
     const row = `  ${paint(MARKS[spec.status])} ${columns.join('  ')}`;
     return convergence === '' ? [row] : [row, style.dim(`      ${wrap(convergence, width, 6)}`)];
   });
-  // A failed run has no headline that would say this.
+  // Skipped specs are normally counted in the headline, but a failed run has none.
   const skipped = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const heading = `${style.bold(plural(specs.length, 'spec'))}: ${statusCounts(specs)}${skipped === '' ? '' : `. ${skipped}`}`;
   return [heading, ...lines, ...(rest === '' ? [] : [style.dim(`  ${rest}; --all lists each`)])].join('\n');
@@ -43,16 +43,16 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width }: Ca
     `  ${style.cyan(position)}`,
     ...(frame?.split('\n') ?? []).map((line) => `  ${line}`),
     ...fields.map(([label, text]) => labelled(label, wrap(text, width, LABEL_WIDTH + 2))),
-    // A command is copied whole, so it is never wrapped.
+    // A command is never wrapped, so that it can be copied.
     ...(command === undefined ? [] : [labelled('repeat', style.cyan(command))]),
   ].join('\n');
 }
 
-/** Each failure of a spec at the line where it was written. It is empty if there is none. */
+/** Renders each failure of a spec with its source lines. Returns an empty string if there is none. */
 export function renderSpecFailures(view: RunView, options: CasesOptions, all: boolean): string {
   const failures = specFailures(view, all);
   const shown = all ? failures : failures.slice(0, MAX_FAILURES);
   const hidden = failures.length - shown.length;
-  const rest = hidden === 0 ? [] : [options.style.dim(`… and ${plural(hidden, 'more failure')} of specs; --all shows each`)];
-  return [...shown.map((failure) => renderFailure(failure, view, options)), ...rest].join('\n\n');
+  const overflowNote = hidden === 0 ? [] : [options.style.dim(`… and ${plural(hidden, 'more failure')} of specs; --all shows each`)];
+  return [...shown.map((failure) => renderFailure(failure, view, options)), ...overflowNote].join('\n\n');
 }

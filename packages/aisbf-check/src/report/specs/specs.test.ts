@@ -23,7 +23,7 @@ function result(spec: Spec, node: string, status: TestResult['status'], data: Te
   return { ...testCase, verdict: { ...testCase.verdict, data } };
 }
 
-/** A run of these specs in which `finding` explains every failure. */
+/** Builds a run of these specs in which `finding` explains every failure. */
 function assessed(specs: readonly Spec[], cases: readonly JudgedCase[], finding: Finding = aFinding()): Assessment {
   const observations = ['n1', 'n2'].map((node) => observed(httpRequest(node, { path: '/version' })));
   const view = withCluster(viewOf(cases, observations), { specs });
@@ -70,12 +70,12 @@ describe('the document', () => {
     ]);
   });
 
-  test('of a run without specs has no such key', () => {
+  test('has no specs key if the run has no specs', () => {
     expect(assessed([], [judged({ check: 'node-health', node: 'n1' }, 'pass', 'fine')]).document).not.toHaveProperty('specs');
   });
 });
 
-test.each(['text', 'markdown', 'html'] as const)('%s lists the specs of a green run with their latency', async (format) => {
+test.each(['text', 'markdown', 'html'] as const)('%s lists the specs of a passing run with their latency', async (format) => {
   const text = await render(format, green);
   for (const part of [version.name, '48 ms', spreads.name, '180–400 ms', 'met after 340 ms on n2, 120 ms on n1'])
     expect(text).toContain(part);
@@ -142,7 +142,7 @@ test('JUnit has a readable name, the file, the line and the time', async () => {
   ]);
 });
 
-test('Allure has them too', () => {
+test('Allure has a readable name, the file, the line and the time', () => {
   const [, , , failed] = failing.map((testCase) => allureCase(testCase, { ...red, checks: [] }));
   expect(failed).toMatchObject({
     name: 'the version is shown > on n2 as ops',
@@ -154,18 +154,18 @@ test('Allure has them too', () => {
 });
 
 describe('a GitHub annotation', () => {
-  test('stands on the line that failed, from the root of the repository', async () => {
+  test('points at the failed line, with a path from the root of the repository', async () => {
     const text = await render('github', red, { folderInRepository: 'deploy' });
     expect(text).toMatch(/^::error file=deploy\/specs\/app\.yaml,line=4,col=22,title=the version is shown fails on n2 as ops::.*%0Acurl /m);
   });
 
-  test('is left out while the finding is waived', async () => {
+  test('is omitted while the finding is waived', async () => {
     const waived = aFinding({ waived: { reason: 'known', expires: '2031-01-01' } });
     expect(await render('github', assessed([spreads, version], failing, waived))).toBe('');
   });
 });
 
-describe("a user's text stays text", () => {
+describe('text from a spec is escaped', () => {
   const TEXT = '<img src=x> | ``` ]]> [a](b)\u001b[2J\u202e\n::stop-commands::x, 100%';
   const at = { line: 1, column: 1, text: TEXT };
   const spec = aSpec({ name: TEXT, file: TEXT, tags: [TEXT], at });
@@ -178,7 +178,7 @@ describe("a user's text stays text", () => {
     if (format !== 'html') expect(text).not.toMatch(/^\s*::/m);
   });
 
-  test('in markup', async () => {
+  test('markup in it is not interpreted', async () => {
     expect(await render('html', run)).not.toContain('<img');
     expect((await render('markdown', run)).replace(/^````text\n.*?\n````$/ms, '')).not.toMatch(/(?<!\\)<img|\[a\]\(b\)/);
     const xml = await render('junit', run);
@@ -206,11 +206,14 @@ test('the history and comparisons show the name of a spec in place of its encode
   expect(readableCaseId('node-health/n1/-/-/-/-')).toBe('node-health/n1/-/-/-/-');
 });
 
-test.each(['text', 'short', 'markdown', 'html'] as const)('%s offers no lab for a spec that fails everywhere', async (format) => {
-  const withRecord = (id: string): Assessment => {
-    const run = assessed([spreads, version], failing, aFinding({ id }));
-    return { ...run, document: { ...run.document, record: 'run.ndjson' } };
-  };
-  expect(await render(format, withRecord('node-down'))).toContain('aisbf-check reproduce');
-  expect(await render(format, withRecord('spec-fails'))).not.toContain('aisbf-check reproduce');
-});
+test.each(['text', 'short', 'markdown', 'html'] as const)(
+  '%s offers no reproduce command for a spec that fails everywhere',
+  async (format) => {
+    const withRecord = (id: string): Assessment => {
+      const run = assessed([spreads, version], failing, aFinding({ id }));
+      return { ...run, document: { ...run.document, record: 'run.ndjson' } };
+    };
+    expect(await render(format, withRecord('node-down'))).toContain('aisbf-check reproduce');
+    expect(await render(format, withRecord('spec-fails'))).not.toContain('aisbf-check reproduce');
+  },
+);

@@ -4,10 +4,10 @@ import { allureAttachments, allureCase } from '../../report/allure/allure-case.j
 import type { Assessment } from '../../report/assessment.js';
 import type { AllureDetails } from './test-outcome.js';
 
-/** allure-vitest sets these itself. */
+/** allure-vitest sets these labels itself. */
 const REPORTERS_LABELS = new Set(['host', 'thread', 'framework']);
 
-/** The history id, labels, cause and attachments that `gate --allure` gives the test case. */
+/** Returns the Allure metadata of a test case, with the same history id, labels, description and attachments as `gate --allure`. */
 export function caseDetails(judged: JudgedCase, { view, causes, document }: Assessment): AllureDetails | undefined {
   const input = { view, checks: view.checks ?? [], causes, record: document.record };
   const details = allureCase(judged, input);
@@ -17,7 +17,7 @@ export function caseDetails(judged: JudgedCase, { view, causes, document }: Asse
   return { historyId, testCaseId, description, labels, parameters, attachments: allureAttachments(judged, input) };
 }
 
-/** The title of a finding may hold counts, so its history follows its id and suspects. */
+/** Returns the Allure metadata of a finding. Its history id consists of its id and suspects, because its title may contain counts that change. */
 export function findingDetails({ id, culprits }: Finding, cluster: string): AllureDetails {
   const historyId = ['finding', id, ...culprits.map(({ level }) => encodeURIComponent(level))].join('/');
   const labels = [

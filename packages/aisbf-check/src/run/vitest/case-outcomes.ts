@@ -19,11 +19,11 @@ import type { TestOutcome } from './test-outcome.js';
 
 export interface OutcomeOptions {
   readonly failOn?: Severity | undefined;
-  /** The details for Allure take longer than all the rest, so they are made only for its reporter. */
+  /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
   readonly withAllure: boolean;
-  /** Vitest prints a code frame only for a file that it has loaded. Without the plugin, the outcome must bring its own. */
+  /** Adds a code frame to each failure. This is needed without the plugin, because Vitest prints one only for a file that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** True skips a failed test of any check if its findings do not fail the run. The tests of specs are always treated so. */
+  /** If true, a failed test of any check is shown as skipped if its findings do not fail the run. The tests of specs are always treated this way. */
   readonly excusesChecks?: boolean;
 }
 
@@ -34,7 +34,7 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 /** Turns the results of a run into the outcomes of Vitest tests. */
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
-  /** Only the findings of the document say that the baseline has them too. */
+  /** The document's findings by fingerprint. Unlike those in `causes`, they are marked as waived if the baseline has them too. */
   readonly #findings: ReadonlyMap<string, Finding>;
 
   constructor(
@@ -49,7 +49,7 @@ export class CaseOutcomes {
     return this.#cases.get(id)?.verdict;
   }
 
-  /** The providers at which a call of that test case failed. */
+  /** Returns the providers at which a call of this test case failed. */
   failedProvidersOf(id: CaseId): readonly string[] {
     const judged = this.#cases.get(id);
     return (judged !== undefined && hasSpecResult(judged) ? judged.verdict.data.failedProviders : undefined) ?? [];
@@ -67,8 +67,8 @@ export class CaseOutcomes {
   #checkOutcome(judged: JudgedCase): TestOutcome {
     const result = caseResult(judged, this.assessment.view);
     if (result === undefined) return { state: 'skipped', message: terminalText(judged.verdict.reason) };
-    const excuse = this.options.excusesChecks === true && result.status !== 'pass' ? this.#excuseFor(judged) : undefined;
-    if (excuse !== undefined) return { state: 'skipped', message: terminalText(`${excuse}: ${result.reason}`) };
+    const toleratedReason = this.options.excusesChecks === true && result.status !== 'pass' ? this.#excuseFor(judged) : undefined;
+    if (toleratedReason !== undefined) return { state: 'skipped', message: terminalText(`${toleratedReason}: ${result.reason}`) };
     const [decisive] = judged.verdict.evidence;
     const failure = caseFailure(judged, this.assessment.view);
     return {
@@ -84,8 +84,8 @@ export class CaseOutcomes {
     const reason = terminalText(result.reason);
     if (status === 'pass') return { state: 'passed', message: '', durationMs, flaky: flaky === true ? reason : undefined };
     if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
-    const excuse = this.#excuseFor(judged, spec);
-    if (excuse !== undefined) return { state: 'skipped', message: `${terminalText(excuse)}: ${reason}` };
+    const toleratedReason = this.#excuseFor(judged, spec);
+    if (toleratedReason !== undefined) return { state: 'skipped', message: `${terminalText(toleratedReason)}: ${reason}` };
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
@@ -109,7 +109,7 @@ export class CaseOutcomes {
     return lacksPermission && this.assessment.view.ctx.cluster.require?.includes(SPECS_CHECK) !== true;
   }
 
-  /** Says why a test that did not pass would not fail `gate`, if that is so. */
+  /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it would fail `gate`. */
   #excuseFor({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
     const { failOn } = this.options;
     const causes = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);

@@ -5,17 +5,17 @@ import { repeatCommand } from '../../report/repeat.js';
 import { terminalText } from '../../report/terminal-text.js';
 import type { TestOutcome } from './test-outcome.js';
 
-/** The result of one test case, as a Vitest test shows it: plain data, for it travels between processes. */
+/** The result of one test case, as a Vitest test shows it. It is plain data, because it is sent between processes. */
 interface CaseResult {
   readonly id: CaseId;
   readonly status: Exclude<ResultStatus, 'not-applicable'>;
   readonly code: TestResult['code'];
   readonly reason: string;
-  /** What repeats it; undefined where it passed, or nothing was sent. */
+  /** The command that repeats the request. It is undefined if the test case passed or sent nothing. */
   readonly command?: string | undefined;
 }
 
-/** A test case that is not applicable has no result. */
+/** Extracts the result of a test case. Returns undefined if the test case is not applicable. */
 export function caseResult(judged: JudgedCase, view: RunView): CaseResult | undefined {
   const { status, code, reason } = judged.verdict;
   if (status === 'not-applicable') return undefined;
@@ -25,7 +25,7 @@ export function caseResult(judged: JudgedCase, view: RunView): CaseResult | unde
 export const withRepeatCommand = (message: string, command: string | undefined): string =>
   terminalText(command === undefined ? message : `${message}\nRepeat it with:\n${command}`);
 
-/** The outcome that follows from the status alone: `fail` and `unknown` fail the test, and `not-evaluated` skips it. */
+/** Maps a result to a Vitest outcome by its status alone: `fail` and `unknown` fail the test, and `not-evaluated` skips it. */
 export function plainOutcome({ status, code, reason, command }: CaseResult): TestOutcome {
   if (status === 'pass') return { state: 'passed', message: '' };
   if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };

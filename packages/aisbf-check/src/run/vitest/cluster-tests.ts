@@ -10,12 +10,12 @@ import { type TestNode, testNodes } from './test-nodes.js';
 
 const say = (text: string): void => void process.stderr.write(text);
 
-/** Does the work of `clusterTests`, in a worker of Vitest. */
+/** Implements `clusterTests` inside a Vitest worker: it probes the cluster or reuses the suite's run, and defines a test for each result. */
 export async function defineClusterTests(options: SuiteOptions<string>): Promise<RunChecksResult & { nodes: readonly TestNode[] }> {
   const { env } = process;
   const onRerun = onRerunOf(options, env);
   const plan = await planSuite(options);
-  // A worker is a child process of Vitest, or a thread in it.
+  // This is the id of Vitest's main process. A worker is either its child process or one of its threads.
   const pid = isMainThread ? process.ppid : process.pid;
   const run = await runForSuite(plan, {
     folder: sessionFolder({ pid, env, say, onEnd: afterAll }),

@@ -2,13 +2,13 @@ import { type TestContext, test } from 'vitest';
 import { endTest } from './end-test.js';
 import type { AllureDetails, CaseTest, FindingTest, Retry, TestOutcome } from './test-outcome.js';
 
-/** A retry probes the cluster, and the limits of the cluster file bound its time. */
+/** Vitest's time-out is disabled, because a retry probes the cluster and is already bounded by the limits of the cluster file. */
 const NO_TIMEOUT = { timeout: 0 };
 
 /** allure-vitest sets this global before the first test of a file. Without it, every call of its API prints a warning. */
 const usesAllure = (): boolean => 'allureTestRuntime' in globalThis;
 
-async function tellAllure(details: AllureDetails): Promise<void> {
+async function reportToAllure(details: AllureDetails): Promise<void> {
   const allure = await import('allure-js-commons');
   await allure.historyId(details.historyId);
   await allure.testCaseId(details.testCaseId);
@@ -18,19 +18,19 @@ async function tellAllure(details: AllureDetails): Promise<void> {
   for (const { name, type, content } of details.attachments ?? []) await allure.attachment(name, content, type);
 }
 
-/** The annotation becomes a property in JUnit, and Allure gets a tag: neither shows that Vitest has retried a test. */
-async function markFlaky(context: TestContext, why: string): Promise<void> {
+/** Marks a test as flaky with a JUnit property and an Allure tag, because neither reporter shows by itself that Vitest retried a test. */
+async function markFlaky(context: TestContext, reason: string): Promise<void> {
   // Annotations need Vitest 3.2.
-  await context.annotate?.(why, 'flaky');
+  await context.annotate?.(reason, 'flaky');
   if (usesAllure()) await (await import('allure-js-commons')).tag('flaky');
 }
 
-/** Defines a test that shows `first`, and asks `retried` for the outcome of each of Vitest's retries. */
-function defineTest(name: string, first: TestOutcome, retried: (retryNumber: number) => Promise<TestOutcome>): void {
+/** Defines a Vitest test that reports an outcome which is already known. Only when Vitest retries the test is `retried` called for a new one. */
+function defineTest(name: string, firstOutcome: TestOutcome, retried: (retryNumber: number) => Promise<TestOutcome>): void {
   test(name, NO_TIMEOUT, async (context) => {
     const retryNumber = context.task.result?.retryCount ?? 0;
-    const outcome = retryNumber === 0 ? first : await retried(retryNumber);
-    if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await tellAllure(outcome.allure);
+    const outcome = retryNumber === 0 ? firstOutcome : await retried(retryNumber);
+    if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure);
     const flaky = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
     if (flaky !== undefined) await markFlaky(context, flaky);
     endTest(outcome, context);
@@ -42,6 +42,7 @@ export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
   defineTest(caseTest.name, caseTest.outcome, retried);
 }
 
+/** Defines the test of a finding. On a retry it passes if all the test cases that the finding explains now pass. */
 export function defineFindingTest({ name, outcome, cases }: FindingTest, retry: Retry): void {
   async function retried(retryNumber: number): Promise<TestOutcome> {
     const isGone = cases.length > 0 && (await retry(cases, retryNumber)).every(({ state }) => state === 'passed');

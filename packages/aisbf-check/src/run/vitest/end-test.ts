@@ -1,14 +1,14 @@
 import type { TestContext } from 'vitest';
 import type { TestOutcome } from './test-outcome.js';
 
-/** Makes an error whose only stack frame is the position in the spec file: the line of this file that throws it helps nobody. */
+/** Creates the error of a failed test. Its only stack frame is the position in the spec file, because our own stack would not help the user. */
 export function errorOf({ state, message, position, codeFrame, diff }: TestOutcome): Error {
   const error = new Error(message);
   // Allure shows an AssertionError as failed, and any other error as broken.
   error.name = state === 'failed' ? 'AssertionError' : 'Error';
   // Vitest would read a line of the message that begins with "at" as a stack frame.
   const heading = `${error.name}: ${message.replace(/\n\s*(?=at )/g, ' ')}`;
-  // Without any frame, Vitest 3 parses the message as a stack of Firefox, which takes minutes for a line with many quotes.
+  // Without any frame, Vitest 3 parses the message as a Firefox stack trace, which takes minutes for a line with many quotes.
   const frame = position === undefined ? 'aisbf-check (native)' : `${position.file}:${position.line}:${position.column}`;
   error.stack = `${heading}\n    at ${frame}`;
   if (codeFrame !== undefined) Object.assign(error, { codeFrame });
@@ -22,7 +22,7 @@ function showDuration({ task }: TestContext, durationMs: number): void {
   Object.defineProperty(task.result, 'duration', { get: () => durationMs, set: () => undefined, enumerable: true, configurable: true });
 }
 
-/** Ends the running test as the outcome says. */
+/** Passes, skips or fails the running Vitest test according to the outcome. */
 export function endTest(outcome: TestOutcome, context: TestContext): void {
   if (outcome.durationMs !== undefined) showDuration(context, outcome.durationMs);
   if (outcome.state === 'skipped') context.skip(outcome.message);

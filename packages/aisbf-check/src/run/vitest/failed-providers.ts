@@ -10,7 +10,10 @@ const COOLDOWN_MS = 300_000;
 
 const entrySchema = z.object({ node: z.string(), provider: z.string(), atMs: z.number() });
 
-/** The calls that failed at a provider, in a file that all runs of one Vitest process share. */
+/**
+ * Remembers which calls failed at a provider, in a file that all runs of one Vitest process share. Later runs avoid those providers, because further
+ * failures would put them into cooldown.
+ */
 export class FailedProviders {
   readonly #file: string;
 
@@ -22,7 +25,7 @@ export class FailedProviders {
     if (calls.length > 0) appendFileSync(this.#file, calls.map((call) => `${JSON.stringify({ ...call, atMs })}\n`).join(''));
   }
 
-  /** Gives the failures that the nodes may still count. */
+  /** Returns the failures that are recent enough for the nodes to still count them. */
   recent(nowMs = Date.now()): readonly FailedCall[] {
     const lines = existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n').slice(0, -1) : [];
     const entries = lines.map((line) => entrySchema.parse(JSON.parse(line)));

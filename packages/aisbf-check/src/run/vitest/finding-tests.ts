@@ -11,17 +11,20 @@ import { findingDetails } from './allure-details.js';
 import type { OutcomeOptions } from './case-outcomes.js';
 import type { FindingTest, TestOutcome } from './test-outcome.js';
 
-const WIDTH = 100;
+const TEXT_WIDTH = 100;
 
 /** A finding that would fail the gate fails its test. A warning or a waived finding skips it. */
 function outcomeOf(finding: Finding, record: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
   if (failsRun(finding, failOn))
-    return { state: 'failed', message: terminalText(runnable(renderFinding(finding, { style: styleOf(false), width: WIDTH, record }))) };
+    return {
+      state: 'failed',
+      message: terminalText(runnable(renderFinding(finding, { style: styleOf(false), width: TEXT_WIDTH, record }))),
+    };
   const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedWords(finding.waived)}`;
   return { state: 'skipped', message: terminalText(reason) };
 }
 
-/** Gives one test for each finding of a run. */
+/** Returns one Vitest test for each finding of a run. */
 export function findingTests({ view, document, causes }: Assessment, failOn: OutcomeOptions['failOn']): readonly FindingTest[] {
   const notPassed = view.cells.filter(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'not-applicable');
   const explained = notPassed.flatMap(({ id }) => (causes.get(id) ?? []).map((finding) => ({ id, finding })));

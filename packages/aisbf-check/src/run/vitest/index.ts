@@ -1,4 +1,4 @@
-// A Vitest configuration imports this module too. It cannot load `vitest` if it is CommonJS, so nothing here imports that at the top.
+// Vitest configuration files import this module too. A CommonJS configuration cannot load `vitest`, so this module must not import it statically.
 import type { RunChecksOptions, RunChecksResult } from '../run-checks.js';
 import type { ClusterTestsOptions, SuiteOptions } from './options.js';
 import type { TestNode } from './test-nodes.js';
@@ -12,7 +12,7 @@ export type { RequestOptions } from './spec-request.js';
 export type { ClusterTestsOptions, RunChecksOptions, RunChecksResult, SuiteOptions, TestNode };
 
 export interface ClusterTestsResult extends RunChecksResult {
-  /** For assertions of one's own on every node. */
+  /** The nodes of the cluster, for writing your own assertions against each of them. */
   readonly nodes: readonly TestNode[];
 }
 
@@ -25,7 +25,7 @@ export interface ClusterTestsResult extends RunChecksResult {
  *
  * The files of a suite share one run ({@link SuiteOptions.run}), and so do re-runs in watch mode ({@link ClusterTestsOptions.onRerun}).
  *
- * @throws {ClusterFileError} where the cluster file cannot be used
+ * @throws {ClusterFileError} if the cluster file is missing or invalid
  */
 export async function clusterTests<Own extends string = never>(options: SuiteOptions<Own> = {}): Promise<ClusterTestsResult> {
   const { defineClusterTests } = await import('./cluster-tests.js');

@@ -1,44 +1,45 @@
 import type { RunChecksOptions } from '../run-checks.js';
 import type { BuiltInCheckName } from './check-names.js';
 
-/** What a re-run in watch mode does. */
+/** What a re-run in watch mode does: reuse the responses of the first run, or probe the cluster again. */
 export type OnRerun = 'reuse' | 'probe';
 
 /** The options of `clusterTests` that can be passed on to `runChecks`. */
 export interface ClusterTestsOptions extends RunChecksOptions {
   /**
-   * In watch mode only: `reuse` (the default) judges the record of the session's first run again, so that saving a file sends nothing to
-   * the cluster; `probe` probes on every re-run. Default: `$AISBF_CHECK_WATCH`.
+   * Applies only in watch mode. `reuse` evaluates the record of the session's first run again, so that saving a file sends nothing to the
+   * cluster. `probe` probes on every re-run. The default is `$AISBF_CHECK_WATCH`, or else `reuse`.
    */
   readonly onRerun?: OnRerun | undefined;
 }
 
-/** A check as an object, of this version or an earlier one. */
+/** A check that is passed as an object and not by name. It may have the current form or the deprecated one. */
 export type CheckObject = NonNullable<RunChecksOptions['checks']>[number];
 
-/** All options of `clusterTests`. `Own` names the checks in the folder `checks`. */
+/** All options of `clusterTests`. `Own` is the union of the ids of your custom checks in the `checks` folder. */
 export interface SuiteOptions<Own extends string = never> extends Omit<ClusterTestsOptions, 'checks'> {
-  /** The checks to define tests for, by name or as objects. Default: all. */
+  /** The checks to define tests for, by name or as objects. The default is all checks. */
   readonly checks?: readonly (BuiltInCheckName | NoInfer<Own> | CheckObject)[] | undefined;
-  /** `sentence`: `chat-default as admin on aisbf-3`. Default `id`: `route-matrix/aisbf-3/admin/chat-default/direct/-`. */
+  /** How tests are named. `sentence` gives `chat-default as admin on aisbf-3`. The default `id` gives `route-matrix/aisbf-3/admin/chat-default/direct/-`. */
   readonly names?: 'id' | 'sentence' | undefined;
   /**
-   * `shared`: all files of the suite share one run of all checks, and filters select tests. `own`: this call probes by itself, and only what its
-   * filters select. Default: `shared`, unless the call has callbacks or a signal, or filters without `names` or a check by name.
+   * With `shared`, all files of the suite share one run of all checks, and filters only select which tests are defined. With `own`, this call has its
+   * own run, which probes only what the filters select. The default is `shared`. It is `own` if the call has callbacks or a signal, or if it has
+   * filters but neither `names` nor a check given by name.
    */
   readonly run?: 'shared' | 'own' | undefined;
 }
 
-const VARIABLE = 'AISBF_CHECK_WATCH';
+const WATCH_VARIABLE = 'AISBF_CHECK_WATCH';
 
-/** @throws where the variable holds something else */
+/** Resolves `onRerun` from the option or the environment. @throws for an unknown value */
 export function onRerunOf({ onRerun }: Pick<ClusterTestsOptions, 'onRerun'>, env: Readonly<Record<string, string | undefined>>): OnRerun {
-  const said = onRerun ?? env[VARIABLE] ?? 'reuse';
-  if (said === 'reuse' || said === 'probe') return said;
-  throw new Error(`Failed to run the checks: ${VARIABLE} is '${said}'. Please set it to reuse or probe, or unset it.`);
+  const value = onRerun ?? env[WATCH_VARIABLE] ?? 'reuse';
+  if (value === 'reuse' || value === 'probe') return value;
+  throw new Error(`Failed to run the checks: ${WATCH_VARIABLE} is '${value}'. Please set it to reuse or probe, or unset it.`);
 }
 
-/** Suites in JavaScript have no compiler, and a typo in `run` would change what is sent. @throws for an unknown value */
+/** Rejects unknown values of `names` and `run`. A JavaScript suite is not type-checked, and a typo in `run` would change what is sent. */
 export function validateChoices(options: SuiteOptions<string>): void {
   for (const [key, ...choices] of [
     ['names', 'id', 'sentence'],
@@ -50,11 +51,11 @@ export function validateChoices(options: SuiteOptions<string>): void {
   }
 }
 
-/** Whether the call joins the suite's run. */
+/** Whether this call of `clusterTests` uses the suite's shared run instead of its own. */
 export function sharesRun(options: SuiteOptions<string>): boolean {
   const { run, names, checks, nodes, routes, identities, signal, onEvent, onJudged, onRecordLost, onTestData } = options;
   if (run !== undefined) return run === 'shared';
-  // These belong to a run that happens in this process.
+  // A signal and callbacks work only for a run in this process, but a shared run may happen in another worker.
   if ((signal ?? onEvent ?? onJudged ?? onRecordLost ?? onTestData) !== undefined) return false;
   if (names !== undefined || checks?.some((check) => typeof check === 'string') === true) return true;
   // A suite written for an earlier version relies on its filters to keep completions away from the rest of the cluster.

@@ -2,11 +2,11 @@
 declare module 'proper-lockfile' {
   export interface LockOptions {
     readonly realpath?: boolean;
-    /** Milliseconds without a sign of life after which a lock is taken over. */
+    /** A lock that has not been refreshed for this many milliseconds is taken over. */
     readonly stale?: number;
     readonly retries?: { readonly retries: number; readonly minTimeout: number; readonly maxTimeout: number };
   }
 
-  /** @returns what releases the lock */
+  /** Acquires the lock, and returns the function that releases it. */
   export function lock(file: string, options?: LockOptions): Promise<() => Promise<void>>;
 }

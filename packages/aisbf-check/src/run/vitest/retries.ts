@@ -12,9 +12,9 @@ const notRepeated = (outcome: TestOutcome, why: string): TestOutcome => ({
 
 /** The attempts of one test case. */
 interface History {
-  /** The outcome of each attempt; the first is that of the run. */
+  /** The outcome of each attempt. The first is that of the initial run. */
   readonly outcomes: TestOutcome[];
-  /** The last outcome for which something was sent. */
+  /** The outcome of the last attempt that really sent a request. */
   lastSent: TestOutcome;
   failedProviders: readonly string[];
 }
@@ -24,16 +24,16 @@ interface History {
  * at most once for each retry.
  * @param probe runs these test cases and no others
  */
-export function createRetry(first: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
-  const mayHarm = first.assessment.view.ctx.cluster.allow.includes('harm');
+export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
+  const mayHarm = initialRun.assessment.view.ctx.cluster.allow.includes('harm');
   const histories = new Map<CaseId, History>();
   const mutex = new Mutex();
 
   function historyOf(id: CaseId): History {
-    const known = histories.get(id);
-    if (known !== undefined) return known;
-    const outcome = first.outcomeOf(id);
-    const history = { outcomes: [outcome], lastSent: outcome, failedProviders: first.failedProvidersOf(id) };
+    const existing = histories.get(id);
+    if (existing !== undefined) return existing;
+    const outcome = initialRun.outcomeOf(id);
+    const history = { outcomes: [outcome], lastSent: outcome, failedProviders: initialRun.failedProvidersOf(id) };
     histories.set(id, history);
     return history;
   }
@@ -66,7 +66,7 @@ export function createRetry(first: CaseOutcomes, probe: (cases: ReadonlySet<Case
       }
     }
     if (toSend.size === 0) return;
-    const attempt = new CaseOutcomes(await probe(toSend), { ...first.options, withAllure: false });
+    const attempt = new CaseOutcomes(await probe(toSend), { ...initialRun.options, withAllure: false });
     for (const id of toSend) addAttempt(id, attempt);
   }
 

@@ -10,8 +10,8 @@ import { withCleanupOnInterrupt } from './worker-interrupt.js';
 export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & { readonly cluster: Cluster };
 
 /**
- * Runs checks for Vitest. The run cleans up after a signal, and spares the providers that failed earlier in this Vitest process.
- * @param folder the session folder
+ * Runs checks for Vitest. The run cleans up after a signal, and avoids the providers that failed earlier in this Vitest process.
+ * @param folder the folder that all workers of this Vitest process share
  */
 export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
   const failed = new FailedProviders(folder, options.cluster);
@@ -34,9 +34,9 @@ const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const;
 
 export const NOTHING_SPENT: Spent = { requests: 0, completions: 0 };
 
-export function addSpent(before: Spent, more: Spent = NOTHING_SPENT): Spent {
-  const known = AMOUNTS.filter((amount) => (before[amount] ?? more[amount]) !== undefined);
-  return { ...before, ...Object.fromEntries(known.map((amount) => [amount, (before[amount] ?? 0) + (more[amount] ?? 0)])) };
+export function addSpent(total: Spent, additional: Spent = NOTHING_SPENT): Spent {
+  const known = AMOUNTS.filter((amount) => (total[amount] ?? additional[amount]) !== undefined);
+  return { ...total, ...Object.fromEntries(known.map((amount) => [amount, (total[amount] ?? 0) + (additional[amount] ?? 0)])) };
 }
 
 function remainingBudget(budget: Budget, spent: Spent): Budget {
@@ -45,8 +45,8 @@ function remainingBudget(budget: Budget, spent: Spent): Budget {
 }
 
 /**
- * The options of a run that follows another one, such as a retry. It gets what is left of the budget, and does not ask the nodes for
- * their release again.
+ * Returns the options of a run that follows another one, such as a retry. It gets the remaining budget, and reuses the AISBF release that the first
+ * run detected.
  */
 export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
   const { budget } = first.cluster;

@@ -3,9 +3,9 @@ import { ClusterFileError } from '../../cluster-file/problem.js';
 import type { Effect } from '../../model/effect.js';
 import type { Spec } from '../../model/spec.js';
 
-/** The keys of a spec's `request` step that a test may give. */
+/** The options of a request in a test. They match the keys of a spec's `request` step. */
 export interface RequestOptions {
-  /** The identity or dashboard account that sends the request. Default: nobody, so no token is sent. */
+  /** The identity or dashboard account that sends the request. By default no token is sent. */
   readonly as?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly query?: Readonly<Record<string, string | number | boolean>>;
@@ -24,9 +24,9 @@ export interface RequestOptions {
 const OPTIONS: readonly string[] = ['as', 'headers', 'query', 'json', 'form', 'body', 'effect', 'mayFreezeConfig', 'timeoutMs'];
 
 /**
- * Makes a request of a test into a spec of one step that accepts every response, so that all rules for specs apply to it.
- * @param line such as `POST /api/v1/embeddings`
- * @throws if a spec could not say this
+ * Wraps a test's request in a one-step spec that accepts every response, so that all permission and safety rules for specs apply to it.
+ * @param line the method and path, such as `POST /api/v1/embeddings`
+ * @throws if the request would not be valid in a spec
  */
 export async function requestAsSpec(line: string, node: string, options: RequestOptions, cluster: Cluster): Promise<readonly Spec[]> {
   const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));

@@ -11,19 +11,19 @@ import { RecordWriter } from '../../record/writer.js';
 import { addSpent, NOTHING_SPENT } from './session-run.js';
 
 const usageSchema = z.object({
-  /** The calls of `clusterTests` that got this run. */
+  /** The calls of `clusterTests` that have used this run. */
   callers: z.array(z.string()),
-  /** The files that they named as `record`. */
+  /** The files that those calls named in their `record` option. */
   records: z.array(z.string()),
   /** What tests and their retries sent after the run. */
   spent: z.object({ requests: z.number(), completions: z.number(), tokens: z.number().exactOptional(), cost: z.number().exactOptional() }),
 });
 type Usage = z.infer<typeof usageSchema>;
 
-/** A file waits for up to an hour while another one probes. */
-const LOCK = { realpath: false, stale: 60_000, retries: { retries: 36_000, minTimeout: 10, maxTimeout: 100 } };
+/** A test file waits for up to 1 hour while another one probes. */
+const LOCK_OPTIONS = { realpath: false, stale: 60_000, retries: { retries: 36_000, minTimeout: 10, maxTimeout: 100 } };
 
-/** A run that the workers of one Vitest process share, in files. Use it inside {@link StoredRun.locked} only. */
+/** Stores a run on disk, so that the workers of one Vitest process can share it. Call its other methods only inside {@link StoredRun.locked}. */
 export class StoredRun {
   readonly #record: string;
   readonly #usage: string;
@@ -35,7 +35,7 @@ export class StoredRun {
   }
 
   async locked<T>(work: () => Promise<T>): Promise<T> {
-    const release = await lock(this.#record, LOCK);
+    const release = await lock(this.#record, LOCK_OPTIONS);
     try {
       return await work();
     } finally {
@@ -43,20 +43,20 @@ export class StoredRun {
     }
   }
 
-  /** The run without the requests of tests, so that every file gets the same diagnosis. */
+  /** Reads the stored run, if there is one. It excludes the requests that tests sent later, so that every file gets the same diagnosis. */
   async read(): Promise<RunRecord | undefined> {
     return existsSync(this.#record) ? readRecord(this.#record) : undefined;
   }
 
   keep(events: readonly RunEvent[]): void {
-    const part = `${this.#record}.part`;
+    const temporaryPath = `${this.#record}.part`;
     {
-      using writer = new RecordWriter(part);
+      using writer = new RecordWriter(temporaryPath);
       for (const event of events) writer.write(event);
     }
     this.resetUsage();
-    // A worker that is ended halfway leaves no half of a record.
-    renameSync(part, this.#record);
+    // The rename is atomic, so a worker that is killed leaves no partial record.
+    renameSync(temporaryPath, this.#record);
   }
 
   get usage(): Usage {
@@ -67,7 +67,7 @@ export class StoredRun {
     this.#save({ callers: [], records: [], spent: NOTHING_SPENT });
   }
 
-  /** Notes a caller, and writes the record that it asks for. */
+  /** Registers a caller, and copies the run to the `record` path that the caller gave. */
   addCaller(caller: string, record: string | undefined): void {
     const { callers, records, spent } = this.usage;
     if (record !== undefined && !records.includes(resolve(record))) {
@@ -78,17 +78,17 @@ export class StoredRun {
     this.#save({ callers: [...callers, caller], records, spent });
   }
 
-  /** What the run and everything after it have sent. */
+  /** Returns what the run and all later requests have spent together. */
   spentWith({ ended }: RunRecord): Spent {
     return addSpent(this.usage.spent, ended?.spent);
   }
 
-  /** Counts what a test sent after the run, and adds it to every record, whose last line is replaced. */
+  /** Counts the requests that a test sent after the run, and appends them to each caller's record. The final `run-ended` line is rewritten. */
   addLater(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
     const { usage } = this;
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
     const observations = sent.map((observation, index) => {
-      // A key of its own keeps it from replacing the response that a check was judged on.
+      // A unique key keeps this response from replacing one that a check has evaluated.
       const question = { ...observation.question, key: `${observation.question.key}-later-${usage.spent.requests}-${index}` };
       const round = (run.observations.at(-1)?.round ?? 0) + 1;
       return { ...observation, question, round, atMs: Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at)) };

@@ -8,37 +8,40 @@ import { type CheckObject, type SuiteOptions, sharesRun, validateChoices } from 
 export interface SuitePlan {
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
+  /** The filters that select which test cases become tests. */
   readonly shown: Selection;
+  /** Whether all files of the suite share the run. A shared run probes everything, whatever the filters are. */
   readonly isShared: boolean;
 }
 
-/** The item with that id. @throws with the nearest id where there is none */
+/** Returns the item with this id. If there is none, it throws an error that suggests the most similar id. */
 export function named<T extends { readonly id: string }>(kind: string, id: string, known: readonly T[]): T {
-  const found = known.find((one) => one.id === id);
+  const found = known.find((item) => item.id === id);
   if (found !== undefined) return found;
-  const ids = known.map((one) => one.id);
+  const ids = known.map((item) => item.id);
   const advice = ids.length === 0 ? 'add it to the cluster file' : `correct the name: the nearest is '${closest(id, ids)}'`;
   throw new Error(`Failed to select the ${kind} '${id}': there is no such ${kind}. Please ${advice}.`);
 }
 
-/** @throws before anything is sent, where a filter names something that does not exist */
+/** Resolves the options of `clusterTests` into a plan. It sends nothing, and throws if a filter names something that does not exist. */
 export async function planSuite(options: SuiteOptions<string>): Promise<SuitePlan> {
   validateChoices(options);
   const isShared = sharesRun(options);
-  const plain = omit(options, ['checks', 'names', 'run', 'onRerun']);
-  const objects = options.checks?.filter((check) => typeof check !== 'string');
-  const needsAll = isShared || objects?.length !== options.checks?.length;
-  const { cluster, checks: known } = await subjectOf(needsAll ? plain : { ...plain, checks: objects });
-  const selected = options.checks?.map((check): CheckObject => (typeof check === 'string' ? named('check', check, known) : check));
-  if (needsAll || options.run !== undefined) {
+  const baseOptions = omit(options, ['checks', 'names', 'run', 'onRerun']);
+  const checkObjects = options.checks?.filter((check) => typeof check !== 'string');
+  const needsAllChecks = isShared || checkObjects?.length !== options.checks?.length;
+  const { cluster, checks: knownChecks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
+  const selected = options.checks?.map((check): CheckObject => (typeof check === 'string' ? named('check', check, knownChecks) : check));
+  if (needsAllChecks || options.run !== undefined) {
     for (const id of options.nodes ?? []) named('node', id, cluster.nodes);
     for (const id of options.routes ?? []) named('route', id, cluster.routes);
     for (const id of options.identities ?? []) named('identity', id, cluster.identities);
   }
-  const all = [...known.map((check) => objects?.find(({ id }) => id === check.id) ?? check), ...(objects ?? [])];
+  // A check that is passed as an object replaces a known check with the same id.
+  const all = [...knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check), ...(checkObjects ?? [])];
   const checks = uniqBy(isShared ? all : (selected ?? all), ({ id }) => id);
   const subject = await subjectOf({ cluster, checks });
-  const runOptions = { ...(isShared ? omit(plain, ['nodes', 'routes', 'identities']) : plain), ...subject };
-  const shown = { ...selectionOf(plain), ...(selected === undefined ? {} : { check: selected.map(({ id }) => id) }) };
+  const runOptions = { ...(isShared ? omit(baseOptions, ['nodes', 'routes', 'identities']) : baseOptions), ...subject };
+  const shown = { ...selectionOf(baseOptions), ...(selected === undefined ? {} : { check: selected.map(({ id }) => id) }) };
   return { subject, runOptions, shown, isShared };
 }

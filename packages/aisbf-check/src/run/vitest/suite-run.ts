@@ -8,13 +8,14 @@ import { followUpOptions, runInSession, type SessionRunOptions } from './session
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
 
-/** Where and by whom `clusterTests` is called. */
+/** The context of one call of `clusterTests`. */
 export interface Call {
-  /** Shared by the workers of one Vitest process. */
+  /** The folder that the workers of one Vitest process share. */
   readonly folder: string;
   readonly testFile: string;
-  /** Undefined outside watch mode. */
+  /** It is undefined outside watch mode. */
   readonly onRerun: OnRerun | undefined;
+  /** Prints a message for the user. */
   readonly say: (text: string) => void;
 }
 
@@ -24,7 +25,7 @@ export interface SuiteRun {
   readonly folder: string;
 }
 
-/** Two runs of the same key send the same probes with the same tokens. Only its digest is stored. */
+/** Returns the cache key of a run. Runs with equal keys send the same probes with the same tokens. The key holds secrets, so only its digest is stored. */
 const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan, caller: string): string =>
   JSON.stringify([
     { ...cluster, file: undefined, allow: cluster.allow.toSorted() },
@@ -35,18 +36,18 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
     isShared || caller,
   ]);
 
-/** The stored record, if this call may use it. */
-async function reusable(stored: StoredRun, caller: string, { onRerun, say }: Call): Promise<RunRecord | undefined> {
+/** Returns the stored record if this call may reuse it. */
+async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say }: Call): Promise<RunRecord | undefined> {
   const record = onRerun === 'probe' ? undefined : await stored.read();
   if (record === undefined || !stored.usage.callers.includes(caller)) return record;
-  // The same call for the second time: outside watch mode it wants to see the cluster as it is now.
+  // This call has used the record before. Outside watch mode, a repeated call must see the current state of the cluster.
   if (onRerun === undefined || record.ended?.interrupted !== undefined) return undefined;
   say(`aisbf-check: judging the run of ${record.started.at} again; no probe is sent. AISBF_CHECK_WATCH=probe probes on every re-run.\n`);
   stored.resetUsage();
   return record;
 }
 
-async function probe({ subject, runOptions }: SuitePlan, stored: StoredRun, folder: string): Promise<RunChecksResult> {
+async function probeAndStore({ subject, runOptions }: SuitePlan, stored: StoredRun, folder: string): Promise<RunChecksResult> {
   const events: RunEvent[] = [];
   const onEvent = (event: RunEvent): void => {
     events.push(event);
@@ -57,35 +58,35 @@ async function probe({ subject, runOptions }: SuitePlan, stored: StoredRun, fold
   return result;
 }
 
-function judge(record: RunRecord, { subject, runOptions }: SuitePlan): RunChecksResult {
+function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePlan): RunChecksResult {
   const { now = new Date(), record: recordPath, failOn, baseline } = runOptions;
   return { ...assess(record, subject.checks, { now, recordPath, failOn, baseline }), recordPath };
 }
 
-/** The first file of a suite probes; the others wait for it and judge its record. So do re-runs in watch mode. */
+/** Returns the run for one call of `clusterTests`. The first file of a suite probes the cluster. Other files, and re-runs in watch mode, evaluate its record. */
 export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   const caller = JSON.stringify([call.testFile, plan.shown]);
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
-    const record = await reusable(stored, caller, call);
-    const result = record === undefined ? await probe(plan, stored, call.folder) : judge(record, plan);
+    const record = await reusableRecord(stored, caller, call);
+    const result = record === undefined ? await probeAndStore(plan, stored, call.folder) : assessStoredRecord(record, plan);
     stored.addCaller(caller, result.recordPath);
     return { result, stored, folder: call.folder };
   });
 }
 
 /**
- * Runs something after the suite's run, within what is left of its budget. Such runs of all files go one at a time, which is within any
- * limit of concurrency.
+ * Performs a follow-up run, such as a retry, within the remaining budget of the suite's run. Follow-up runs of all files take turns, so together they
+ * never exceed a concurrency limit.
  */
 export function runFollowUp(
   { subject, runOptions }: SuitePlan,
   { result: { view }, stored, folder }: SuiteRun,
-  choose: (options: SessionRunOptions) => SessionRunOptions,
+  adjustOptions: (options: SessionRunOptions) => SessionRunOptions,
 ): Promise<RunChecksResult> {
   return stored.locked(async () => {
     const spent = stored.spentWith(view.record);
-    const result = await runInSession(folder, choose(followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent)));
+    const result = await runInSession(folder, adjustOptions(followUpOptions({ ...runOptions, cluster: subject.cluster }, view, spent)));
     stored.addLater(view.record, result.view.record.observations, result.view.record.ended?.spent);
     return result;
   });

@@ -13,7 +13,7 @@ import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { sentenceOf } from './test-names.js';
 
-/** Defines the findings of the run as the first tests, then the selected test cases. @throws where filters of a shared run select none */
+/** Defines a Vitest test for each finding, and then one for each selected test case. Throws if the filters of a shared run select nothing. */
 export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOptions['names']): void {
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
@@ -28,7 +28,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOpt
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
   for (const finding of findingTests(run.result, failOn)) defineFindingTest(finding, retry);
-  // Skipped tests alone would leave the suite green.
+  // Inconclusive test cases may only be skipped, which would let the suite pass.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const { id, cell } of sortBy(selected, [({ cell }) => plan.shown['check']?.indexOf(cell.check) ?? 0])) {
     const name = names === 'sentence' ? terminalText(sentenceOf(cell, plan.subject.cluster)) : id;

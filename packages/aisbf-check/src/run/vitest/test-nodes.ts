@@ -12,19 +12,19 @@ import { type RequestOptions, requestAsSpec } from './spec-request.js';
 import { named, type SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 
-/** A node, for assertions of one's own: `test.each(nodes)`. */
+/** A node that your own tests can send requests to, for example with `test.each(nodes)`. */
 export interface TestNode {
   readonly id: string;
   readonly url: string;
   /**
    * Sends a request to this node, with the limits, budget, proxy, TLS settings and record of the run. It needs the same permissions as a spec.
-   * @param line `POST /api/v1/embeddings`, or only the path of a GET
+   * @param line the method and path, such as `POST /api/v1/embeddings`, or only the path for a GET
    * @throws if the request is not allowed, gets no response, or exceeds the budget
    */
   readonly request: (line: string, options?: RequestOptions) => Promise<NodeResponse>;
 }
 
-/** A plain GET needs no permission, so it is sent without the cost of a run. */
+/** Sends a plain GET directly. It needs no permission, so the overhead of running it as a spec is avoided. */
 async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, get: GetOptions): Promise<Outcome> {
   const { started } = view.record;
   const limit = cluster.budget?.requests;
@@ -55,7 +55,7 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
   throw new Error(`Failed to send ${line} to ${node}: ${result?.reason}. Please ${advice}.`);
 }
 
-/** The selected nodes, without draining ones. Requests of all files go one at a time, which is within any limit of concurrency. */
+/** Returns the selected nodes, except draining ones. The requests of all test files take turns, so together they never exceed a concurrency limit. */
 export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
   const { cluster } = plan.subject;
 
@@ -73,8 +73,8 @@ export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
     .map(({ id, url }) => ({
       id,
       url,
-      async request(given, options = {}) {
-        const line = given.startsWith('/') ? `GET ${given}` : given;
+      async request(lineOrPath, options = {}) {
+        const line = lineOrPath.startsWith('/') ? `GET ${lineOrPath}` : lineOrPath;
         return nodeResponse(`${line} on ${id}`, await send(line, id, options));
       },
     }));

@@ -9,7 +9,7 @@ export interface Position {
   readonly column: number;
 }
 
-/** What allure-vitest is told about a test. */
+/** The metadata of a test that is passed to allure-vitest. */
 export interface AllureDetails {
   readonly historyId: string;
   readonly testCaseId: string;
@@ -28,7 +28,7 @@ export interface TestOutcome {
   /** The position that Vitest shows a code frame for. */
   readonly position?: Position | undefined;
   readonly codeFrame?: string | undefined;
-  /** Says why a test that passed is flaky. */
+  /** Why a test that passed is flaky. */
   readonly flaky?: string | undefined;
   /** The two sides of Vitest's diff, as JSON texts. */
   readonly diff?: { readonly expected: string; readonly actual: string } | undefined;
@@ -52,5 +52,5 @@ export interface FindingTest {
   readonly cases: readonly CaseId[];
 }
 
-/** Gives the outcomes of test cases in Vitest's retry of that number, which counts from 1. */
+/** Returns the outcomes of test cases for one of Vitest's retries. `retryNumber` starts at 1. */
 export type Retry = (cases: readonly CaseId[], retryNumber: number) => Promise<readonly TestOutcome[]>;

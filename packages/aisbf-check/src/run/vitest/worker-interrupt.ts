@@ -5,13 +5,13 @@ import { LeftoverReporter } from '../leftover-reporter.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { listenForSignals } from '../signals.js';
 
-/** Vitest sends SIGKILL to a worker that is still there 500 ms after its SIGTERM. */
+/** Vitest sends SIGKILL to a worker 500 ms after SIGTERM, so leftover test data must be reported before that. */
 const REPORT_AFTER_SIGTERM_MS = 400;
 
 const THREAD_WARNING =
   "Warning: a worker thread receives no signal, so Ctrl-C can leave test rows in the cluster. Please set Vitest's pool to 'forks'.\n";
 
-/** The worker's stderr is a pipe to Vitest, which exits at once on a signal. The terminal may still be there. */
+/** Writes directly to the terminal if possible. The worker's stderr is a pipe to Vitest, which exits at once on a signal. */
 function writeAfterInterrupt(text: string): void {
   try {
     writeFileSync('/dev/tty', text, { flag: 'r+' });

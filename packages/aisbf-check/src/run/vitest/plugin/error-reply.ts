@@ -5,12 +5,16 @@ import { terminalText } from '../../../report/terminal-text.js';
 import type { Position } from '../test-outcome.js';
 import type { Reply } from './protocol.js';
 
-/** The message lists every mistake, and the first one gets the code frame. A mistake outside the specs gets none: it may be a pasted secret. */
+/**
+ * Returns the position of the first mistake in a spec file, for which Vitest shows a code frame. A mistake elsewhere in the cluster file gets no
+ * position, because its line may hold a pasted secret.
+ */
 function firstSpecMistake(error: unknown): Position | undefined {
   const problem = error instanceof ClusterFileError ? error.problems[0] : undefined;
   return problem?.file === undefined ? undefined : { file: resolve(problem.file), line: problem.line, column: problem.column };
 }
 
+/** Wraps an error of the runner process in a reply that a Vitest worker can show as a failed test file. */
 export const errorReply = (error: unknown): Reply => ({
   type: 'error',
   error: { state: 'broken', message: terminalText(messageOf(error)), position: firstSpecMistake(error) },

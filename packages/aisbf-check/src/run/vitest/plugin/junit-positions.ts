@@ -26,7 +26,7 @@ function addPositions(writer: JUnitWriter): void {
   };
 }
 
-/** Gives the test cases of specs the attributes `file` and `line`. Vitest's JUnit reporter has no option or hook for a line. */
+/** Adds the attributes `file` and `line` to the JUnit test cases of specs. It patches Vitest's JUnit reporter, which has no option or hook for a line. */
 export function addJUnitPositions(vitest: Vitest): void {
   const reporters: unknown = Reflect.get(vitest, 'reporters');
   if (!Array.isArray(reporters)) return;

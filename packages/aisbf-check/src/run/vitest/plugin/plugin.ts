@@ -3,16 +3,17 @@ import type { Plugin } from 'vitest/config';
 import { packageFolder } from '../../../model/package-info.js';
 import type { AisbfCheckOptions } from './options.js';
 
-/** Vite spells paths with forward slashes on every system. */
-const slashed = (path: string): string => path.replaceAll('\\', '/');
+/** Vite uses forward slashes in paths on every system. */
+const toForwardSlashes = (path: string): string => path.replaceAll('\\', '/');
 
+/** Returns the JavaScript that Vitest runs in place of a spec file. */
 function testModule(file: string): string {
-  const entry = slashed(join(packageFolder(), 'dist', 'vitest', 'spec-file-entry.js'));
+  const entry = toForwardSlashes(join(packageFolder(), 'dist', 'vitest', 'spec-file-entry.js'));
   return `import { defineSpecFile } from ${JSON.stringify(entry)};\nawait defineSpecFile(${JSON.stringify(file)});\n`;
 }
 
 /**
- * Makes the spec files that the cluster file names test files of Vitest, beside those of the project.
+ * A Vitest plugin that runs the spec files named in the cluster file as test files, alongside the project's own tests.
  *
  *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });
  */

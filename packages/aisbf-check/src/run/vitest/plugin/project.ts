@@ -9,7 +9,7 @@ import { RunnerProcess } from './runner-process.js';
 import { SpecFiles } from './spec-files.js';
 import { listenForWorkers } from './worker-socket.js';
 
-/** Gives the spec files of this project that Vitest is about to run on this machine. */
+/** Returns the spec files of this project that Vitest is about to run on this machine. */
 async function selectedFiles(
   { vitest, project }: VitestPluginContext,
   specifications: readonly TestSpecification[],
@@ -27,8 +27,9 @@ async function selectedFiles(
 }
 
 /**
- * Connects the plugin to a project of Vitest: its list of test files, its runs and its reporters.
- * @returns the spec files; in watch mode the set grows
+ * Connects the plugin to a Vitest project. It adds the spec files to the project's test files, and serves their results to the workers from a
+ * runner process that it starts for each test run.
+ * @returns the paths of the spec files; in watch mode the set grows
  */
 export async function setUpProject(context: VitestPluginContext, options: AisbfCheckOptions<string>): Promise<ReadonlySet<string>> {
   const { vitest, project } = context;
@@ -43,7 +44,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   let files: readonly SelectedFile[] = [];
   let runner: RunnerProcess | undefined;
 
-  // The first worker starts the run, so `globalSetup` has already had its turn. `vitest list` starts no run and selects no file.
+  // The runner starts at the first request of a worker, so `globalSetup` has already run. `vitest list` selects no file, so nothing is probed.
   function startRunner(): RunnerProcess {
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
     const job = { options: { ...options, cluster }, sessionFolder: folder, withAllure, isWatching: vitest.config.watch, files };
@@ -56,7 +57,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     return started;
   }
 
-  function answer(request: WorkerRequest): Promise<Reply> {
+  function handleRequest(request: WorkerRequest): Promise<Reply> {
     runner ??= startRunner();
     return runner.ask(request);
   }
@@ -67,7 +68,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     files = [];
   }
 
-  const socket = await listenForWorkers(answer);
+  const socket = await listenForWorkers(handleRequest);
   project.provide('aisbfCheck', { socket: socket.path, includeTaskLocation: project.config.includeTaskLocation === true });
   vitest.onClose(() => {
     endRun();
@@ -80,7 +81,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       files = await selectedFiles(context, specifications, specFiles.all);
     },
     onTestCaseReady({ id, module }) {
-      // The worker runs findings although a name filter excludes them. Reporters read this copy of the task, which still says `skip`.
+      // The worker runs the tests of findings even if a name filter excludes them. Reporters read this copy of the task, which still says `skip`.
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },

@@ -5,9 +5,9 @@ import type { AisbfCheckOptions } from './options.js';
 declare module 'vitest' {
   interface ProvidedContext {
     aisbfCheck: {
-      /** The socket on which the plugin answers the requests of spec files. */
+      /** The socket on which the plugin serves the requests of workers. */
       readonly socket: string;
-      /** Vitest's option of that name. Reporters print a location in the name of every test that has one. */
+      /** Mirrors Vitest's option of the same name. Reporters print a location in the name of every test that has one. */
       readonly includeTaskLocation: boolean;
     };
   }
@@ -22,18 +22,18 @@ declare module 'vitest' {
 export interface SelectedFile {
   readonly file: string;
   readonly namePattern?: RegExp | undefined;
-  /** The lines of `specs/a.yaml:12`. */
+  /** The line numbers of filters such as `specs/a.yaml:12`. */
   readonly lines?: readonly number[] | undefined;
 }
 
-/** The runner process gets one such job for each run of Vitest. */
+/** The job that the runner process receives for each Vitest run. The runner probes the cluster, and Vitest's workers only show its results. */
 export interface RunJob {
   /** The path of the cluster file is absolute. */
   readonly options: AisbfCheckOptions<string> & { readonly cluster: string };
   readonly sessionFolder: string;
   readonly withAllure: boolean;
   readonly isWatching: boolean;
-  /** In the order in which Vitest reports them. It is empty for `vitest list`, so nothing is sent. */
+  /** The selected files, in the order in which Vitest reports them. It is empty for `vitest list`, so nothing is sent. */
   readonly files: readonly SelectedFile[];
 }
 
@@ -46,12 +46,12 @@ export interface SpecSuite {
 
 /** The tests of one spec file. */
 export interface FileTests {
-  /** Each finding of a run is in one file. */
+  /** The tests of findings. Each finding of a run is assigned to one file. */
   readonly findings: readonly FindingTest[];
   readonly specs: readonly SpecSuite[];
 }
 
-/** What a worker asks for. */
+/** A worker requests either the tests of one file, or new outcomes for a retry. */
 export type WorkerRequest =
   | { readonly type: 'tests'; readonly file: string }
   | { readonly type: 'retry'; readonly cases: readonly CaseId[]; readonly retryNumber: number };

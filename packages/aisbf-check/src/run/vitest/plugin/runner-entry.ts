@@ -1,4 +1,4 @@
-// The plugin starts this module as a process of its own. Unlike Vitest, which exits at once on a signal, it can finish its cleanup.
+// The plugin starts this module as a separate process that probes the cluster. Unlike Vitest, which exits at once on a signal, it can finish its cleanup.
 import { errorReply } from './error-reply.js';
 import { CANCEL, type Reply, type RunnerRequest } from './protocol.js';
 import { runSpecs, type SpecRun } from './spec-run.js';
@@ -6,7 +6,7 @@ import { runSpecs, type SpecRun } from './spec-run.js';
 const controller = new AbortController();
 let run: SpecRun | undefined;
 
-async function answer(request: RunnerRequest): Promise<Reply> {
+async function handleRequest(request: RunnerRequest): Promise<Reply> {
   if (request.type === 'run') {
     run = await runSpecs(request.job, controller.signal);
     return { type: 'run', notices: run.notices };
@@ -19,7 +19,7 @@ async function answer(request: RunnerRequest): Promise<Reply> {
 process.on('disconnect', () => controller.abort('Vitest has exited'));
 process.on('message', async (message: RunnerRequest | typeof CANCEL) => {
   if (message === CANCEL) return controller.abort('Vitest has cancelled the run');
-  const reply = await answer(message).catch(errorReply);
-  // The callback takes the error of a closed channel: nobody waits for the reply then.
+  const reply = await handleRequest(message).catch(errorReply);
+  // The callback swallows the error of a closed channel, because no process waits for the reply then.
   process.send?.(reply, () => undefined);
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageFolder } from '../../../model/package-info.js';
 import { CANCEL, type Reply, type RunJob, type RunnerRequest, type WorkerRequest } from './protocol.js';
 
-const lostRunner = (why: string): Reply => ({
+const runnerExitReply = (why: string): Reply => ({
   type: 'error',
   error: { state: 'broken', message: `Failed to run the specs: the process that runs them ${why}. Please run them again.` },
 });
@@ -11,10 +11,11 @@ const lostRunner = (why: string): Reply => ({
 /** The process that probes the cluster during one run of Vitest. It handles one request at a time. */
 export class RunnerProcess {
   readonly #child: ChildProcess;
-  /** The reply to the job itself. */
+  /** The runner's reply to the initial job, which arrives when the run has finished or failed to start. */
   readonly started: Promise<Reply>;
   #lastReply: Promise<unknown>;
   #onReply: (reply: Reply) => void = () => undefined;
+  /** The error with which all requests end after the process has exited. */
   #lost: Reply | undefined;
 
   constructor(job: RunJob, options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv }) {
@@ -32,7 +33,7 @@ export class RunnerProcess {
     this.#lastReply = this.started;
   }
 
-  /** If the run could not start, every request gets its error. */
+  /** Queues a request behind the earlier ones. If the run could not start, every request gets that error. */
   ask(request: WorkerRequest): Promise<Reply> {
     const reply = this.#lastReply.then(async () => {
       const started = await this.started;
@@ -46,7 +47,7 @@ export class RunnerProcess {
     if (this.#child.connected) this.#child.send(CANCEL);
   }
 
-  /** The process cleans up what is under way, and then exits. */
+  /** Disconnects from the process, which then cleans up its test data and exits. */
   close(): void {
     if (this.#child.connected) this.#child.disconnect();
   }
@@ -60,7 +61,7 @@ export class RunnerProcess {
   }
 
   #lose(why: string): void {
-    this.#lost ??= lostRunner(why);
+    this.#lost ??= runnerExitReply(why);
     this.#onReply(this.#lost);
   }
 }

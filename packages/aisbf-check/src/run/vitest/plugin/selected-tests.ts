@@ -11,9 +11,9 @@ import type { Subject } from '../../run-checks.js';
 import { specTestName } from '../test-names.js';
 import type { SelectedFile } from './protocol.js';
 
-/** A spec, or a short form of one, and the tests that it has. They are known without a request. */
+/** A spec and its tests, which are known before anything is sent. It may also be a short form: a `routes` or `consistency` item of the cluster file. */
 export interface ListedSpec {
-  /** It is left out for `routes` and `consistency`, which other checks run. */
+  /** It is absent for a short form, whose tests belong to other checks. */
   readonly spec?: Spec;
   /** The absolute path of its file. */
   readonly file: string;
@@ -57,7 +57,7 @@ export function listSpecs(subject: Subject, clusterFile: string): readonly Liste
   ].filter(({ tests }) => tests.length > 0);
 }
 
-/** Applies Vitest's filters as Vitest will, and keeps the specs that have a test left. They are in the order of the files. */
+/** Applies Vitest's file, name and line filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
 export function selectTests(specs: readonly ListedSpec[], files: readonly SelectedFile[]): readonly ListedSpec[] {
   const byFile = groupBy(specs, ({ file }) => file);
   return files.flatMap(({ file, namePattern, lines = [] }) =>

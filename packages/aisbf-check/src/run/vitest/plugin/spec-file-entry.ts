@@ -1,4 +1,4 @@
-// This module runs in Vitest's workers, once for each spec file. It only shows results, so it loads nothing that probes or judges.
+// This module runs in Vitest's workers, once for each spec file. It only shows results, so it loads no code that probes or evaluates.
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { beforeAll, describe, inject, test } from 'vitest';
@@ -7,7 +7,7 @@ import { errorOf } from '../end-test.js';
 import type { Retry } from '../test-outcome.js';
 import type { Reply, SpecSuite, WorkerRequest } from './protocol.js';
 
-async function ask(request: WorkerRequest): Promise<Reply> {
+async function requestFromPlugin(request: WorkerRequest): Promise<Reply> {
   const socket = connect(inject('aisbfCheck').socket).end(JSON.stringify(request));
   const reply: Reply = JSON.parse(await text(socket));
   if (reply.type === 'error') throw errorOf(reply.error);
@@ -15,7 +15,7 @@ async function ask(request: WorkerRequest): Promise<Reply> {
 }
 
 const retry: Retry = async (cases, retryNumber) => {
-  const reply = await ask({ type: 'retry', cases, retryNumber });
+  const reply = await requestFromPlugin({ type: 'retry', cases, retryNumber });
   return reply.type === 'retry' ? reply.outcomes : [];
 };
 
@@ -34,7 +34,7 @@ function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof des
 
 /** Defines the tests of a spec file: its findings, then a suite for each spec. */
 export async function defineSpecFile(file: string): Promise<void> {
-  const reply = await ask({ type: 'tests', file });
+  const reply = await requestFromPlugin({ type: 'tests', file });
   if (reply.type !== 'tests') return;
   const { findings, specs } = reply.tests;
   for (const finding of findings) defineFindingTest(finding, retry);

@@ -8,9 +8,9 @@ type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unkno
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
-/** The files of a project that are test files because they hold specs. */
+/** Keeps the spec files of a cluster registered as test files of a Vitest project, also in watch mode. */
 export class SpecFiles {
-  /** A file stays in this set when the cluster file no longer names it, because Vitest still takes it for a test file. */
+  /** A file stays in this set when the cluster file no longer names it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
@@ -21,31 +21,31 @@ export class SpecFiles {
     readonly clusterFile: string,
   ) {}
 
-  /** Adds the spec files to the `include` of the project, which is resolved by now and so has Vitest's default or the user's value. */
+  /** Appends the spec files to the project's `include`. That setting is already resolved, so Vitest's default or the user's value is kept. */
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
     const files = new SpecFiles(project, clusterFile);
     await files.#refresh();
     return files;
   }
 
-  /** Vitest runs a saved test file again by itself. This adds new spec files, and the changes that concern all of them. */
+  /** Registers new spec files, and re-runs all spec files after a change that affects them all. Vitest re-runs a single saved file by itself. */
   watch(watcher: Watcher): void {
     let isEmitting = false;
     const onEvent = async (path: string): Promise<void> => {
       if (isEmitting || (path !== this.clusterFile && !/\.(ya?ml|json)$/i.test(path))) return;
-      const concernsAll = path === this.clusterFile || (this.haveMistakes && this.all.has(path));
+      const affectsAll = path === this.clusterFile || (this.haveMistakes && this.all.has(path));
       const added = await this.#refresh();
       watcher.add([...added]);
       isEmitting = true;
       for (const file of added) watcher.emit('add', file);
-      for (const file of concernsAll ? this.#current : []) watcher.emit('change', file);
+      for (const file of affectsAll ? this.#current : []) watcher.emit('change', file);
       isEmitting = false;
     };
     watcher.add([this.clusterFile, ...this.all]);
     for (const event of ['add', 'change']) watcher.on(event, onEvent);
   }
 
-  /** @returns the files that were not known before */
+  /** Reads the list of spec files again, and returns the new ones. */
   async #refresh(): Promise<readonly string[]> {
     this.#current = await testFilesOf(this.clusterFile);
     const { config } = this.project;

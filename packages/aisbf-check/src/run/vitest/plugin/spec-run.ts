@@ -28,23 +28,23 @@ export interface SpecRun {
 
 const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
 
-/** Narrows the run to the selected tests. Only a run of all specs includes the checks of the options. */
+/** Narrows the run to the selected tests. The extra checks of the plugin's options are included only if all specs are selected. */
 function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: readonly ListedSpec[], { options }: RunJob): Selected {
-  const wanted = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => named('check', id, checks));
-  const isWhole = countTests(selected) === countTests(all);
+  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => named('check', id, checks));
+  const isFullRun = countTests(selected) === countTests(all);
   const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const included = checks.flatMap((check) =>
-    isWhole && (check.id === SPECS_CHECK || wanted.includes(check)) ? check : onlyCases([check], cases),
+    isFullRun && (check.id === SPECS_CHECK || extraChecks.includes(check)) ? check : onlyCases([check], cases),
   );
   const names = selected.flatMap(({ spec }) => spec?.name ?? []);
   return {
     checks: included,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    specs: !isWhole && names.length === selected.length ? names : undefined,
+    specs: !isFullRun && names.length === selected.length ? names : undefined,
   };
 }
 
-/** The other checks have no tests, or skip those without a result. So a required one without a result would go unnoticed. */
+/** Adds a failing test for each required check without a result. Such a check has no tests or only skipped ones, so it would go unnoticed. */
 const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTest[] =>
   inconclusive
     .filter(({ check }) => check !== SPECS_CHECK)
@@ -54,7 +54,7 @@ const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTes
       cases: [],
     }));
 
-/** Findings open the first file. In watch mode they open a file that they concern, so that saving the repaired file takes them away. */
+/** Picks the file that shows a finding, which is normally the first. In watch mode it is a file that the finding affects, so that fixing that file clears it. */
 function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWatching }: RunJob): string {
   const explained = new Set(isWatching ? cases : []);
   return (selected.find(({ tests }) => tests.some(({ id }) => explained.has(id))) ?? selected[0])?.file ?? '';
@@ -108,12 +108,12 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
 
   let spent = addSpent(NOTHING_SPENT, result.view.record.ended?.spent);
   const retry = createRetry(outcomes, async (cases) => {
-    const again = await runInSession(sessionFolder, {
+    const retryResult = await runInSession(sessionFolder, {
       ...followUpOptions(runOptions, result.view, spent),
       checks: onlyCases(checks, cases),
     });
-    spent = addSpent(spent, again.view.record.ended?.spent);
-    return again;
+    spent = addSpent(spent, retryResult.view.record.ended?.spent);
+    return retryResult;
   });
   return {
     notices: [...warnings, ...headlines],

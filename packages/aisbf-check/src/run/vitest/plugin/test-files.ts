@@ -5,18 +5,21 @@ import { readConfigurationText } from '../../../cluster-file/read-text.js';
 import { readYaml } from '../../../cluster-file/yaml-source.js';
 import { filesOfEntry } from '../../../specs/file/find-spec-files.js';
 
-const list = z
+const lenientList = z
   .unknown()
   .optional()
   .transform((value) => [value ?? []].flat());
-const outline = z.object({ specs: list, routes: list, consistency: list }).catch({ specs: [], routes: [], consistency: [] });
+/** Reads only the keys that decide which files have tests, and never fails. */
+const outline = z
+  .object({ specs: lenientList, routes: lenientList, consistency: lenientList })
+  .catch({ specs: [], routes: [], consistency: [] });
 
 /**
- * Gives the absolute paths of the files that hold the specs of a cluster. It reads no spec and no secret, so a mistake there fails the spec
- * files and not Vitest's start. The cluster file is one of them if it has specs or short forms, or if no other file could show its mistake.
+ * Returns the absolute paths of the files that hold the specs of a cluster. It validates no spec and reads no secret, so a mistake there fails the
+ * spec files and not Vitest's start. The cluster file is included if it has tests itself, or if there is no other file in which to show an error.
  */
 export async function testFilesOf(clusterFile: string): Promise<readonly string[]> {
-  // The runner reads the file again, and reports why it cannot.
+  // A read error is ignored here, because the runner reads the file again and reports it.
   const text = await readConfigurationText(clusterFile).catch(() => '');
   const { specs: entries, routes, consistency } = outline.parse(readYaml(text).value);
   const paths = entries.filter((entry) => typeof entry === 'string');

@@ -11,16 +11,16 @@ export interface WorkerSocket {
 }
 
 /**
- * Answers the requests of workers on a local socket that only this user can open. Vitest has no channel for plugins, and Vitest 3 gives up
- * on a transform after 60 s, which a run may exceed.
+ * Serves the requests of Vitest's workers on a local socket that only this user can open. Vitest has no channel for plugins. Results cannot be passed
+ * in a transform either, because Vitest 3 gives up on one after 60 s, which a run may exceed.
  */
-export async function listenForWorkers(answer: (request: WorkerRequest) => Promise<Reply>): Promise<WorkerSocket> {
+export async function listenForWorkers(handleRequest: (request: WorkerRequest) => Promise<Reply>): Promise<WorkerSocket> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
   const path = process.platform === 'win32' ? join('\\\\?\\pipe', folder) : join(folder, 'socket');
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     const chunks: Buffer[] = [];
     socket.on('data', (chunk: Buffer) => chunks.push(chunk));
-    socket.on('end', async () => socket.end(JSON.stringify(await answer(JSON.parse(Buffer.concat(chunks).toString())))));
+    socket.on('end', async () => socket.end(JSON.stringify(await handleRequest(JSON.parse(Buffer.concat(chunks).toString())))));
     // A worker that Vitest has ended needs no reply.
     socket.on('error', () => socket.destroy());
   });
