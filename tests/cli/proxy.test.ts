@@ -200,7 +200,7 @@ describe.skipIf(own === undefined)('proxies of the environment, on an address th
     await place.runWith({ ...env, NO_PROXY: `elsewhere.example,${own}` }, ...DIAGNOSE, '--proxy', 'env');
     expect(proxy.asked).toEqual([]);
     const exempt = await place.runWith({ ...env, NO_PROXY: `${own}/24` }, 'doctor', '--proxy', 'env');
-    expect(exempt.stdout).toMatch(/– proxy +none of the declared \(--proxy env\) is for any address; directly: node-1/);
+    expect(exempt.stdout).toMatch(/– proxy +the declared proxy \(--proxy env\) applies to no target; directly: node-1/);
     await place.runWith({ ...env, NO_PROXY: 'elsewhere.example' }, ...DIAGNOSE, '--proxy', 'env');
     expect(proxy.asked.length).toBeGreaterThan(0);
   });
@@ -211,7 +211,7 @@ describe.skipIf(own === undefined)('proxies of the environment, on an address th
     await using loopback = await startTinyNode();
     await place.write('loopback.yaml', fileOf([loopback.url]));
     const run = await place.runWith(env, ...DIAGNOSE, '--cluster', 'loopback.yaml', '--proxy', 'env');
-    expect(run.stdout).toMatch(/^proxy {2}none of the declared \(--proxy env\) is for any address; directly: node-1$/m);
+    expect(run.stdout).toMatch(/^proxy {2}the declared proxy \(--proxy env\) applies to no target; directly: node-1$/m);
     expect(proxy.asked).toEqual([]);
     expect(loopback.requests.length).toBeGreaterThan(0);
   });

@@ -118,7 +118,9 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...(casesOfCheck('latency').some(({ verdict }) => verdict.status === 'not-applicable' && verdict.data['because'] === 'busy')
         ? [untestable('latency', 'this machine was too busy', 'latency')]
         : []),
-      ...(hasReason('served-from-cache') ? [untestable('repeated chats', 'the response cache responds to them', 'duplicate-chats')] : []),
+      ...(hasReason('served-from-cache')
+        ? [untestable('repeated chats', 'they are served from the response cache', 'duplicate-chats')]
+        : []),
       ...(hasReason('one-piece') ? [untestable('buffering of streams', 'they arrive in one piece from the nodes, too', 'streaming')] : []),
       ...(hasReason('not-exposed')
         ? [untestable('responses to the wrong client', 'the balancer does not expose the listings that show it', 'private-responses')]
@@ -136,7 +138,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...(view.record.observations.some(({ admission }) => admission?.limited !== undefined)
         ? [untestable('bursts of requests', 'a rate limit slowed this run down', 'client-refused')]
         : []),
-      ...(hasReason('forwarded') ? [untestable('new connections to nodes', 'a proxy makes them', 'node-health')] : []),
+      ...(hasReason('forwarded') ? [untestable('new connections to nodes', 'a proxy opens the connections', 'node-health')] : []),
     ],
   };
 }

@@ -122,7 +122,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'The required check shared-cache has no result: the budget is used up. Raise the budget in the cluster file',
     ],
     ['an interruption', because('interrupted'), {}, 'Run it again and let it finish.'],
-    ['harm', because('would-trip-cooldown'), {}, 'Repair what failed before it'],
+    ['harm', because('would-trip-cooldown'), {}, 'Fix the earlier provider failure'],
     [
       'an allowance that the verdict names',
       because('effect-not-allowed', { allow: 'mutates or spends' }),
@@ -139,7 +139,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'a declaration that is demanded',
       withResult(cache, undeclared('routes', 'no route is declared')),
       { require: ['shared-cache'] },
-      'no route is declared; add routes: ["autoselect:chat-default"]. Add that line to the cluster file, or take shared-cache out of require.',
+      'no route is declared; add routes: ["autoselect:chat-default"]. Add that line to the cluster file, or remove shared-cache from require.',
     ],
   ])('%s', (_name, testCase, cluster, text) => {
     const line = lineOf([green, testCase], { cluster });
@@ -155,14 +155,14 @@ describe('exit code 2 names the check, why, and what to do', () => {
     };
     expect(documentOf([green], one)).toMatchObject({ exitCode: 2, inconclusive: [{ check: 'shared-cache', testCases: 0 }] });
     expect(lineOf([green], one)).toContain(
-      'The required check shared-cache has no result: no Redis is declared; declare redis: { url: "x" }. Add that line to the cluster file, or take shared-cache out of require.',
+      'The required check shared-cache has no result: no Redis is declared; declare redis: { url: "x" }. Add that line to the cluster file, or remove shared-cache from require.',
     );
   });
 
   it('for a required check that no setting would enable', () => {
     const one = { cluster: { require: ['shared-cache'] }, notApplicable: [{ check: 'shared-cache', why: 'it takes two nodes' }] };
     expect(lineOf([green], one)).toContain(
-      'it takes two nodes. Take shared-cache out of require, or see aisbf-check explain shared-cache.',
+      'it takes two nodes. Remove shared-cache from require, or see aisbf-check explain shared-cache.',
     );
   });
 

@@ -27,15 +27,15 @@ const HINTS: Readonly<Record<string, string>> = {
   budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
   'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
   'sweep-truncated': 'Raise limits.maxScannedKeys in the cluster file.',
-  'stream-may-harm': 'Set forceStream: true on the route or spec to send the stream anyway, or do not ask for a stream.',
+  'stream-may-harm': 'Set forceStream: true on the route or spec to send the stream anyway, or do not request a stream.',
   'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
-  'in-production': 'Set convergence.inProduction: true in the cluster file, or leave the spec out with --tag.',
+  'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
-  'would-trip-cooldown': 'Repair what failed before it, or send it anyway with --allow harm.',
+  'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
   'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
   'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
-  busy: 'Run it again when this machine has time to spare, or on another one.',
-  interrupted: 'Run it again and let it finish. --timeout gives it longer.',
+  busy: 'Run it again when this machine is less busy, or on another one.',
+  interrupted: 'Run it again and let it finish. Raise --timeout if it needs more time.',
   'used-before': 'Run it again when the window of rateLimit has passed.',
   'others-used-the-token': RETRY_HINT,
   'not-at-once': RETRY_HINT,
@@ -43,7 +43,7 @@ const HINTS: Readonly<Record<string, string>> = {
   intermittent: RETRY_HINT,
 };
 
-const addOrUnrequireHint = (check: string): string => `Add that line to the cluster file, or take ${check} out of require.`;
+const addOrUnrequireHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
 
 /** Returns the permission that a skipped test case lacked. It comes from the result if that names one, and otherwise from the check. */
 function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
@@ -82,7 +82,7 @@ function describeUnmetCheck({ check, why }: Unmet, checks: readonly Check[]): In
   }
   const hint = /; (add|declare) /.test(why)
     ? addOrUnrequireHint(check)
-    : `Take ${check} out of require, or see aisbf-check explain ${check}.`;
+    : `Remove ${check} from require, or see aisbf-check explain ${check}.`;
   return { check, testCases: 0, reason: why, hint };
 }
 

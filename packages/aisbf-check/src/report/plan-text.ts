@@ -59,7 +59,7 @@ function unknownProvidersLine({ sentinelFirst: { routes, failoverShows } }: Plan
   if (routes.length === 0) return [];
   const failoverNote = failoverShows ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
   return [
-    `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, and no more after the first provider failure. ${failoverNote}`,
+    `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, until the first provider failure. ${failoverNote}`,
   ];
 }
 

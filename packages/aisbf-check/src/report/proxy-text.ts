@@ -36,7 +36,7 @@ export function proxyText({ declaredBy, source, places }: ProxyDocument): string
   const direct = targetsOf(null);
   const envSuffix = declaredBy === '--proxy' ? ' env' : ', env';
   const origin = `${declaredBy}${source === 'env' ? envSuffix : ''}`;
-  if (urls.length === 0) return `none of the declared (${origin}) is for any address; directly: ${listTargets(direct)}`;
+  if (urls.length === 0) return `the declared proxy (${origin}) applies to no target; directly: ${listTargets(direct)}`;
   const proxied = urls.map((url) => `${url} (${origin}) for ${listTargets(targetsOf(url))}`);
   return `${proxied.join('; ')}${direct.length === 0 ? '' : `; directly: ${listTargets(direct)}`}`;
 }

@@ -29,7 +29,7 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   );
   const shown = kinds.slice(0, MAX_KINDS).map(([kind, { length }]) => `${length} x ${kind}`);
   return [
-    `${plural(failures.length, 'probe')} failed that no finding counts: ${[...shown, ...(kinds.length > MAX_KINDS ? ['and others'] : [])].join(', ')}`,
+    `${plural(failures.length, 'probe')} failed outside any finding: ${[...shown, ...(kinds.length > MAX_KINDS ? ['and others'] : [])].join(', ')}`,
   ];
 }
 

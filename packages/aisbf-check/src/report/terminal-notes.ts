@@ -66,7 +66,7 @@ export function renderDrained(view: RunView): string {
 export function renderSpread({ verdict, coverage }: Document, style: Style, width: number): string {
   const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
   if (verdict !== 'fail' || gap === undefined) return '';
-  return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${gap.area}: ${gap.declare}; for all, ${gap.example}`, width, 17)}`;
+  return `  ${style.dim('not tested'.padEnd(14))} ${wrap(`${gap.area}: ${gap.declare}; to test all, set ${gap.example}`, width, 17)}`;
 }
 
 export function renderFooter(view: RunView, document: Document): string {

@@ -18,9 +18,9 @@ const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'un
 const nameOf = ({ question }: Observation): string => question.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
 const WAIT_REASONS = [
-  ['phaseMs', 'for probes that come before it'],
-  ['lockMs', 'for probes that must not run beside it'],
-  ['limitMs', 'for its turn'],
+  ['phaseMs', 'for earlier phases'],
+  ['lockMs', 'for conflicting probes'],
+  ['limitMs', 'for a concurrency limit'],
 ] as const satisfies readonly (readonly [keyof Waited, string])[];
 
 /** Describes the longest of a probe's waits before it was sent. */

@@ -2,7 +2,7 @@ import { countsSentence, statesCounts } from '../diagnose/describe/counts-senten
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 
-/** The playbook's own words for its four symptoms. */
+/** The text that reports show for each symptom. It is quoted from AISBF's troubleshooting playbook. */
 export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'every-other-request-fails': 'every other request fails',
   'change-not-visible': 'dashboard change not visible to API',
@@ -10,6 +10,7 @@ export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'token-works-here-not-there': 'token works on one endpoint but not another',
 };
 
+/** The advice that reports show for each kind of fix. */
 export const FIX_WORDS: Readonly<Record<Fix, string>> = {
   infrastructure: 'fix the infrastructure, leave route policy alone',
   'route-policy': 'change route policy',
@@ -17,6 +18,7 @@ export const FIX_WORDS: Readonly<Record<Fix, string>> = {
   harness: 'leave the cluster alone, change the cluster file or this machine',
 };
 
+/** The symbol that reports show for each result. */
 export const MARKS: Readonly<Record<ResultStatus, string>> = {
   pass: '✓',
   fail: '✗',
@@ -27,10 +29,10 @@ export const MARKS: Readonly<Record<ResultStatus, string>> = {
 
 export const LEGEND = `${MARKS.pass} passed, ${MARKS.fail} failed, ${MARKS.unknown} inconclusive`;
 
-/** `1 test case`, `2 test cases`. */
+/** Formats a count with its noun: `1 test case` or `2 test cases`. */
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Suspects as a person reads them: `node aisbf-3 and provider alpha`. */
+/** Formats suspects as text, such as `node aisbf-3 and provider alpha`. */
 export function suspectWords(suspects: Finding['culprits']): string {
   const words = suspects.map(({ factor, level }) => (factor === 'everything' ? 'everything' : `${factor} ${level}`));
   return words.length === 0 ? 'none' : words.join(' and ');

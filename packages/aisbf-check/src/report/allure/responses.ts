@@ -24,7 +24,7 @@ function targetText(request: ProbeRequest): string {
   if (request.kind === 'redis') return 'Redis';
   // A bracket and a convergence are probes that consist of several requests.
   if (request.kind === 'bracket') return 'the stores, before and after';
-  if (request.kind === 'convergence') return 'all nodes, change by change';
+  if (request.kind === 'convergence') return 'all nodes, after each change';
   if (request.to.kind === 'balancer') return 'the balancer';
   return request.to.kind === 'node' ? request.to.id : `neighbour ${request.to.name}`;
 }
