@@ -26,7 +26,7 @@ const completionsIn = ({ seen }: Rerun): number =>
 const statementsIn = (steps: readonly Step[], verb: string): number =>
   steps.filter((step) => step.kind === 'sql' && step.sql.startsWith(verb)).length;
 
-describe('a cluster in order', () => {
+describe('a healthy cluster', () => {
   test('passes every test case as it was recorded', () => {
     expect(oddities(rerun({ checks: recorded }))).toEqual([]);
   });
@@ -45,7 +45,7 @@ describe('a cluster in order', () => {
     for (const { key, teardown } of inserting) expect(statementsIn(teardown, 'DELETE'), key).toBeGreaterThan(0);
   });
 
-  test('one completion serves route-matrix and shared-cache alike', () => {
+  test('route-matrix and shared-cache share one completion', () => {
     const alone = rerun({ checks: [routeMatrix] }).sent.filter((request) => request.kind === 'http' && request.chat !== undefined);
     expect(completionsIn(rerun({ checks: [routeMatrix, sharedCache] }))).toBe(alone.length);
   });
@@ -58,10 +58,10 @@ describe('a cluster in order', () => {
     expect(mostRequests(run.sent), id).toBeLessThanOrEqual(requests);
   }
 
-  // Without the responses that decided the contract, a check has to send all that it reads.
+  // Without the responses from release detection, a check has to send every probe that it reads.
   const record = { ...healthy(), observations: healthy().observations.map((one) => ({ ...one, round: one.round + 1 })) };
 
-  test('what is asked stays within what every test case said at most', () => {
+  test('the requests stay within the upper bound of every test case', () => {
     for (const check of applicable)
       for (const testCase of check.cells(ctx))
         expectWithin(
@@ -71,7 +71,7 @@ describe('a cluster in order', () => {
         );
   });
 
-  test.each([undefined, 'aisbf-1', 'aisbf-3'])('and that of every check within its plan, of all nodes or one (%s)', (node) => {
+  test.each([undefined, 'aisbf-1', 'aisbf-3'])('every check stays within its plan, for all nodes or one (%s)', (node) => {
     const selection = node === undefined ? {} : { node: [node] };
     for (const check of applicable) {
       const { worstCase } = planRun([check], ctx, selection, (text) => expect.unreachable(text));
@@ -80,7 +80,7 @@ describe('a cluster in order', () => {
   });
 });
 
-test('what cells share is planned once, however many of them are wanted', () => {
+test('plans shared requests once, however many test cases need them', () => {
   const ctx = context();
   const requests = (selection?: Selection): number =>
     planRun([revocation], ctx, selection, (text) => expect.unreachable(text)).costs.reduce((sum, cost) => sum + cost.requests, 0);
@@ -89,7 +89,7 @@ test('what cells share is planned once, however many of them are wanted', () => 
   expect(requests({ node: ['n2'] })).toBe(requests());
 });
 
-/** Each of these is sent as often as that at most; a series asks again and again until its time is up. */
+/** Returns the maximum number of requests for these probes. A convergence probe polls until its time is up. */
 function mostRequests(sent: readonly ProbeRequest[]): number {
   return sent.reduce((sum, request) => sum + (request.kind === 'convergence' ? mostOf(request) : 1), 0);
 }

@@ -12,7 +12,7 @@ import { allChecks, checkById } from './registry.js';
 
 const page = (id: string): URL => new URL(`./${id}/README.md`, import.meta.url);
 
-/** In a series of changes, no node shows any. */
+/** Makes every node miss every change of a convergence probe. */
 const nothingShown: Edit = ({ outcome }) => {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;
   const changes = outcome.answer.changes.map((change) => ({
@@ -22,7 +22,7 @@ const nothingShown: Edit = ({ outcome }) => {
   return { outcome: { kind: 'answered', answer: { ...outcome.answer, changes } } };
 };
 
-/** Whether a store or a handshake responds to it, and no node. */
+/** True if the probe goes to a store or is a TLS handshake, so that no node responds to it. */
 const isPastNodes = (request: ProbeRequest | undefined): boolean => ['sql', 'redis', 'tls'].includes(request?.kind ?? '');
 
 describe.each(allChecks)('$id', (check) => {
@@ -39,7 +39,7 @@ describe.each(allChecks)('$id', (check) => {
     expect(check.title).not.toMatch(/[.?]$/);
   });
 
-  test('says what it needs, and names its cells apart', () => {
+  test('declares its permissions and has unique test case ids', () => {
     const ctx = context({ consistency: [{ id: 'mine', request: 'GET /version', as: 'ops', expect: 'agree' }] });
     // A new check may need a declaration that this cluster lacks.
     if (!isRecorded(check) && check.notApplicable(ctx) !== undefined) return;
@@ -51,7 +51,7 @@ describe.each(allChecks)('$id', (check) => {
     expect(ids.every((id) => id.startsWith(`${check.id}/`))).toBe(true);
   });
 
-  test('judges a cell of which nothing is known as no pass, without throwing', () => {
+  test('neither passes nor throws for a test case without any response', () => {
     const ctx = context();
     for (const testCase of check.cells(ctx)) {
       const result = judged(check, testCase, ctx, nothing);
@@ -60,9 +60,9 @@ describe.each(allChecks)('$id', (check) => {
   });
 
   const pages = ['<html>', 'null', '[]', '{}', '"ok"', '{"status":"ok"', ''];
-  test.each(pages)('nodes that answer %j to everything get no pass', (body) => {
+  test.each(pages)('does not pass nodes that return %j for every request', (body) => {
     const { cluster, edits } = labOf(3);
-    // Also to probes that the record lacks. A balancer still names the node.
+    // This also covers probes that the record lacks. The balancer still names the node.
     const garbage = instead(http(), (one) => {
       const servedBy = httpOf(one)?.servedBy;
       return answered(200, body, servedBy && { servedBy });
@@ -77,7 +77,7 @@ describe.each(allChecks)('$id', (check) => {
     expect(passes.map(([id]) => id)).toEqual([]);
   });
 
-  test('a draining node has no cells and is asked nothing', () => {
+  test('has no test case for a drained node and sends it nothing', () => {
     const { cluster, edits } = labOf(4);
     const drain = { reason: 'moved', expires: '2999-01-01' };
     const nodes = (cluster.nodes ?? []).map((node) => (node.id === 'aisbf-4' ? { ...node, drain } : node));

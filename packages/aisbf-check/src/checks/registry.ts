@@ -32,7 +32,7 @@ import { spreadLimit } from './spread-limit/check.js';
 import { streaming } from './streaming/check.js';
 import { tls } from './tls/check.js';
 
-/** From what a node answers by itself to what a client sees. A new check is added here. */
+/** The checks are ordered from a single node's own responses to what a client sees. Add a new check here. */
 const builtIn = [
   nodeHealth,
   nodeModels,
@@ -73,8 +73,8 @@ export const allChecks: readonly Check[] = builtIn;
 
 type KindOf<C> = C extends Check<infer K> ? K : never;
 
-/** What results of the checks of this package hold: their codes and data. */
+/** The union of the result codes and data of all built-in checks. */
 export type BuiltInKind = KindOf<(typeof builtIn)[number]>;
 
-/** The check of that id; undefined where there is none. */
+/** Returns the built-in check with this id, if there is one. */
 export const checkById = (id: string): Check | undefined => allChecks.find((check) => check.id === id);

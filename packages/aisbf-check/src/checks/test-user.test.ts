@@ -8,7 +8,7 @@ test('without a dedicated test user no check writes a row', () => {
   expect(sent.filter(({ kind, effect }) => effect === 'mutates' && (kind === 'bracket' || kind === 'convergence'))).toEqual([]);
 });
 
-test('where only a canary row could prove the database, the result says to declare the test user', () => {
+test('says to declare the test user if only a canary row could prove the database', () => {
   const { results } = rerun({ cluster: { identities: withoutTestUser, routes: [] }, selection: { check: ['shared-database'] } });
   expect(results.get('shared-database/aisbf-1/-/-/-/-')).toMatchObject({
     status: 'not-evaluated',

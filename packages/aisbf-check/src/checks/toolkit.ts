@@ -1,4 +1,4 @@
-/** What a check of one's own is made of: `import { ... } from 'aisbf-check/checks'`. */
+/** The public API for writing custom checks: `import { ... } from 'aisbf-check/checks'`. Names from `compat` keep older checks working. */
 
 export type { Seen } from '../compat/earlier-check.js';
 export { nodeEndpoint, readerOf } from '../compat/endpoint.js';

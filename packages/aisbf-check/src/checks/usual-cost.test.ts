@@ -16,7 +16,7 @@ test('the estimate is within 15% of what a healthy lab was sent', () => {
   expect(Math.abs(total.completions / completions - 1)).toBeLessThan(0.15);
 });
 
-test('twice the nodes give twice the upper bound', () => {
+test('doubles the upper bound for twice as many nodes', () => {
   const boundOf = (nodes: number) => planRun(allChecks, contextOf(healthy(), labOf(nodes).cluster), undefined, fail).worstCase;
   const [smaller, larger] = [boundOf(20), boundOf(40)];
   expect(larger.requests / smaller.requests).toBeLessThan(2.05);

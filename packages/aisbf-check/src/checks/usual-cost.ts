@@ -1,6 +1,6 @@
 /**
- * What each test case sends to nodes and balancer if the cluster is healthy. A healthy run repeats nothing, so this is far below the upper bound.
- * `usual-cost.test.ts` compares the sum with what the checks send.
+ * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is far
+ * below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
  */
 
 import { SPECS_CHECK } from '../model/spec.js';
@@ -30,7 +30,7 @@ type Estimate = (testCase: TestCase, ctx: CheckContext) => readonly CostPart[];
 /** Nodes are watched only for what is left of `observeMs` after the other probes, which is about this share of it. */
 const WATCHED_SHARE = 2 / 3;
 
-const nothing: Estimate = () => [];
+const noRequests: Estimate = () => [];
 
 const ifSpending =
   (estimate: Estimate): Estimate =>
@@ -90,8 +90,8 @@ const specs: Estimate = (testCase, ctx) => {
 const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-health': nodeHealth,
   'node-models': listing,
-  'clock-skew': nothing,
-  tls: nothing,
+  'clock-skew': noRequests,
+  tls: noRequests,
   'separate-processes': () => [reads(CONNECTIONS.usual)],
   identities,
   'auth-matrix': () => [reads(1)],
@@ -102,13 +102,13 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'same-inventory': listing,
   'same-version': listing,
   consistency: () => [reads(1)],
-  'database-state': nothing,
+  'database-state': noRequests,
   'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [reads(1)] : []),
-  'migration-level': nothing,
+  'migration-level': noRequests,
   'same-user-config': () => [reads(1)],
   // A node gets 3 reloads, and 2 listings that show the change.
   'config-convergence': ifChanging(5),
-  'redis-health': nothing,
+  'redis-health': noRequests,
   // The write is a chat of `route-matrix`, and the read repeats it on another node.
   'shared-cache': ifSpending(({ part }) => (part === 'read' ? [chats(1)] : [])),
   'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [reads(1), chats(1)])),

@@ -39,7 +39,7 @@ test('a column that the former one did not read was not asked for; without rows 
   expect(lookUp(today, seen(BEFORE, [{ name: 'alice' }]))?.outcome).toEqual({
     kind: 'withheld',
     because: 'not-asked',
-    detail: 'the record is of a version that did not read id',
+    detail: 'the record is from a version that did not read id',
   });
   expect(lookUp(today, seen(BEFORE, []))?.outcome).toMatchObject({ answer: { rows: [] } });
 });

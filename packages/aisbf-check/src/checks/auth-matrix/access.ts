@@ -5,28 +5,28 @@ import type { CheckContext } from '../core/check.js';
 import { identityOf, userIdentities } from '../core/nodes.js';
 import { asIdentity, asNobody, emptyChat, getRequest, tokenProbe, toNode } from '../probes/http.js';
 
-/** Who calls, as a test case names it: an identity, or nobody and a stranger by the first words of its part. */
+/** A caller in the access matrix: a declared identity, a client without a token (`nobody`), or one with a made-up token (`stranger`). */
 export interface Client {
   readonly caller: Caller;
   readonly bearer: Bearer;
   readonly identity?: Identity;
 }
 
-const NOBODY: Client = { caller: 'nobody', bearer: asNobody };
-const STRANGER: Client = { caller: 'stranger', bearer: { kind: 'wrong' } };
+const WITHOUT_TOKEN: Client = { caller: 'nobody', bearer: asNobody };
+const WITH_WRONG_TOKEN: Client = { caller: 'stranger', bearer: { kind: 'wrong' } };
 
-/** How parts begin for callers that are no identity. */
-const FIRST_WORDS = { nobody: 'no-token', stranger: 'wrong-token' } as const;
+/** The prefix of the test case's `part` for callers that are not declared identities. */
+const PART_PREFIXES = { nobody: 'no-token', stranger: 'wrong-token' } as const;
 
 const asClient = (identity: Identity): Client => ({ caller: identity.kind, bearer: asIdentity(identity.id), identity });
 
-const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identities.map(asClient), NOBODY, STRANGER];
+const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identities.map(asClient), WITHOUT_TOKEN, WITH_WRONG_TOKEN];
 
-/** The name of a class in a cell's part. */
+/** Returns the `part` that identifies this caller and endpoint class in a test case. */
 export const partOf = ({ caller }: Client, endpoint: EndpointClass): string =>
-  caller === 'nobody' || caller === 'stranger' ? `${FIRST_WORDS[caller]}-${endpoint}` : endpoint;
+  caller === 'nobody' || caller === 'stranger' ? `${PART_PREFIXES[caller]}-${endpoint}` : endpoint;
 
-const CLASSES: readonly EndpointClass[] = [
+const ENDPOINT_CLASSES: readonly EndpointClass[] = [
   'global',
   'global-chat',
   'user',
@@ -38,8 +38,8 @@ const CLASSES: readonly EndpointClass[] = [
   'own-mcp',
 ];
 
-/** The user whose path a class means: the caller, or one that the caller is not. Undefined where the file has no such name. */
-function nameFor(ctx: CheckContext, { identity }: Client, endpoint: EndpointClass): string | undefined {
+/** Returns the username for the endpoint's path: the caller's for the `own` classes, otherwise another user's, if the cluster file has one. */
+function usernameFor(ctx: CheckContext, { identity }: Client, endpoint: EndpointClass): string | undefined {
   if (endpoint.startsWith('own')) return identity?.username;
   const names = userIdentities(ctx.cluster).flatMap(({ username }) => username ?? []);
   return names.find((name) => name.toLowerCase() !== identity?.username?.toLowerCase());
@@ -47,19 +47,20 @@ function nameFor(ctx: CheckContext, { identity }: Client, endpoint: EndpointClas
 
 const isGlobal = (endpoint: EndpointClass): boolean => endpoint === 'global' || endpoint === 'global-chat';
 
-/** One caller at one class: whose path it is, and what the contract says to it. */
+/** One entry of the access matrix: a caller, a class of endpoints, and the response that the release's contract prescribes. */
 export interface Access {
   readonly client: Client;
   readonly endpoint: EndpointClass;
   readonly rule: AccessRule;
-  /** In the path; undefined on global ones. */
+  /** The username in the path. It is undefined for global endpoints. */
   readonly name: string | undefined;
 }
 
 function accessFor(ctx: CheckContext, client: Client, endpoint: EndpointClass): Access | undefined {
   const rule = accessRule(ctx.contract.access, client.caller, endpoint, client.identity?.scope);
-  const name = isGlobal(endpoint) ? undefined : nameFor(ctx, client, endpoint);
-  return rule === undefined || (name === undefined && !isGlobal(endpoint)) ? undefined : { client, endpoint, rule, name };
+  const name = isGlobal(endpoint) ? undefined : usernameFor(ctx, client, endpoint);
+  if (rule === undefined) return undefined;
+  return name === undefined && !isGlobal(endpoint) ? undefined : { client, endpoint, rule, name };
 }
 
 function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Access): HttpRequest {
@@ -72,26 +73,26 @@ function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Ac
   return getRequest(ctx, { to, bearer, path: contract.userProbe(name).path });
 }
 
-/** Other checks wait for these: whether a node knows a token, and whether its owner may chat. */
+/** Other checks wait for these probes, which show whether a node knows a token and whether its owner may chat. */
 const isNeededFirst = ({ client, endpoint }: Access): boolean =>
   client.caller !== 'stranger' && (endpoint === 'global' || endpoint === 'own' || endpoint === 'own-chat');
 
-/** The probe that shows it on a node. What is to be rejected goes last: it may set off a guard against password guessing. */
+/** Returns the probe for an entry. Probes that should be rejected are sent last, because they may trigger brute-force protection. */
 export function accessProbe(ctx: CheckContext, node: string, access: Access): HttpRequest {
   const probe = probeOf(ctx, node, access);
   return access.rule.refusal === undefined || isNeededFirst(access) ? probe : { ...probe, afterChats: true };
 }
 
-/** Every pair of caller and class that the contract speaks of and the cluster file can name. */
+/** Returns every entry that the contract has a rule for and that the cluster file has the users for. */
 export const accesses = (ctx: CheckContext): readonly Access[] =>
-  clients(ctx).flatMap((client) => CLASSES.flatMap((endpoint) => accessFor(ctx, client, endpoint) ?? []));
+  clients(ctx).flatMap((client) => ENDPOINT_CLASSES.flatMap((endpoint) => accessFor(ctx, client, endpoint) ?? []));
 
-/** The pair that a cell stands for. */
+/** Returns the entry that a test case with this identity and part stands for. */
 export function accessOf(ctx: CheckContext, identity: string | undefined, part: string | undefined): Access | undefined {
   const known = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
-  const candidates = known === undefined ? [NOBODY, STRANGER] : [asClient(known)];
+  const candidates = known === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(known)];
   for (const client of candidates) {
-    const endpoint = CLASSES.find((one) => partOf(client, one) === part);
+    const endpoint = ENDPOINT_CLASSES.find((one) => partOf(client, one) === part);
     if (endpoint !== undefined) return accessFor(ctx, client, endpoint);
   }
   return undefined;

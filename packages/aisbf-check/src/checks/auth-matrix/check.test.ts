@@ -12,7 +12,7 @@ const isChatWithoutToken: Where = (request) =>
 
 goesRed(authMatrix, [
   {
-    fault: 'auth off',
+    fault: 'authentication is disabled',
     record: 'node-auth-off@aisbf-3',
     cell: 'xilokimu/-/-/-/no-token-global',
     code: 'let-in',
@@ -20,14 +20,14 @@ goesRed(authMatrix, [
     stillGreen: ['lokiguha/-/-/-/no-token-global'],
   },
   {
-    fault: 'auth off',
+    fault: 'authentication is disabled',
     record: 'node-auth-off@aisbf-3',
     cell: 'xilokimu/-/-/-/wrong-token-global-chat',
     code: 'let-in',
     data: { status: 422 },
   },
   {
-    fault: 'on sqlite',
+    fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/lofodilo/-/-/own-chat',
     code: 'refused',
@@ -35,7 +35,7 @@ goesRed(authMatrix, [
     stillGreen: ['lokiguha/lofodilo/-/-/own-chat', 'guwebalo/gukifowe/-/-/global-chat'],
   },
   {
-    fault: 'on sqlite, refused all the same but for another reason',
+    fault: 'a node on SQLite rejects for the wrong reason',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/lofodilo/-/-/another',
     code: 'refused',
@@ -68,14 +68,14 @@ goesRed(authMatrix, [
     ],
   },
   {
-    fault: 'a global list that differs',
+    fault: 'a node lacks a global token',
     record: 'node-lacks-global-token@aisbf-1',
     cell: 'lokilozo/riperiso/-/-/global-chat',
     code: 'refused',
     data: { refusal: 'unknown-token', kind: 'global' },
   },
   {
-    fault: 'a tier',
+    fault: 'an account tier blocks the user',
     record: 'tier-blocks-user@probe',
     cell: 'lodibadi/celoxidi/-/-/own-chat',
     code: 'tier-blocked',
@@ -83,13 +83,13 @@ goesRed(authMatrix, [
     stillGreen: ['lodibadi/celoxidi/-/-/own', 'lodibadi/kirihava/-/-/own-chat'],
   },
   {
-    fault: 'a bare error and no tier to show for it',
+    fault: 'a generic 500 without an account tier',
     cell: 'aisbf-1/alice/-/-/own-chat',
     code: 'internal-error',
     edits: [instead(http({ node: 'aisbf-1', path: '/api/u/alice/chat/completions' }), answered(500, 'Internal Server Error'))],
   },
   {
-    fault: 'database gone under a node',
+    fault: 'MySQL is down',
     record: 'mysql-down',
     cell: 'lodibadi/-/-/-/wrong-token-user',
     code: 'unexpected-status',
@@ -108,17 +108,17 @@ const partsFor = (cluster: Parameters<typeof context>[0], identity: string) => {
   return authMatrix.cells(ctx).flatMap((testCase) => (testCase.node === 'n1' && testCase.identity === identity ? [testCase.part] : []));
 };
 
-test('every kind of caller is tried at the classes that the contract speaks of', () => {
+test('tests each kind of caller on the endpoint classes that the contract has rules for', () => {
   expect(partsFor({}, 'ops')).toEqual(['global', 'global-chat', 'user', 'user-chat']);
   expect(partsFor({}, 'alice')).toEqual(['global', 'global-chat', 'own', 'own-chat', 'another', 'another-chat']);
   expect(partsFor({ identities: [ops, { ...alice, scope: 'api' }, admin] }, 'alice')).toContain('own-mcp');
 });
 
-test("without another user's name there is no cell for another's path", () => {
+test("has no test case for another user's path if only one user is declared", () => {
   expect(partsFor({ identities: [ops, alice] }, 'alice')).toEqual(['global', 'global-chat', 'own', 'own-chat']);
 });
 
-test('nothing is spent, and what `identities` asks too is asked once', () => {
+test('sends no completion, and shares its probes with `identities`', () => {
   const { ctx, sent, results } = rerun({ checks: [authMatrix] });
   expect(sent.some((request) => request.kind === 'http' && request.chat !== undefined)).toBe(false);
   expect(sent.every((request) => request.effect === 'read')).toBe(true);

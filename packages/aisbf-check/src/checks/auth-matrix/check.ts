@@ -8,6 +8,10 @@ import type { AuthMatrixKind } from './kind.js';
 
 const CHECK = 'auth-matrix';
 
+/**
+ * Calls each class of endpoints on each node as each declared identity, without a token and with a made-up token. Compares the responses
+ * with the access rules of the AISBF release (its contract). `cells` returns the test cases.
+ */
 export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   id: CHECK,
   title: 'every node accepts or rejects each caller exactly as the contract says',
@@ -30,7 +34,7 @@ export const authMatrix: Check<AuthMatrixKind> = defineCheck({
   *judge({ node = '', identity, part }, ctx) {
     const access = accessOf(ctx, identity, part);
     return access === undefined
-      ? needMissing('a contract that says', `the contract says nothing of ${part}`)
+      ? needMissing('a contract that says', `the contract has no access rule for ${part}`)
       : yield* judgeAccess(ctx, node, access);
   },
 });

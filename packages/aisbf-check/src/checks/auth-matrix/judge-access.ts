@@ -12,10 +12,10 @@ import type { Reading } from '../scenarios/endpoint.js';
 import { type Access, accessProbe } from './access.js';
 import type { AuthMatrixKind } from './kind.js';
 
-/** The last resort of a released node, which its broken tiers give to every chat of a user who has one. */
+/** True for a node's generic 500 page. A bug in released versions returns it for every chat of a user who has an account tier. */
 const isBareError = (view: ResponseView): boolean => view.status === 500 && view.body.trim() === 'Internal Server Error';
 
-/** The tier of the caller, where a chat may fail on it and the database says so. */
+/** Reads the caller's account tier from MySQL, if this release fails on tiers. */
 function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string> | undefined> {
   const inventory = ctx.contract.inventoryQueries.find(({ id }) => id === 'users');
   if (!ctx.contract.quirks.has('tier-fails') || inventory === undefined || ctx.cluster.mysql === undefined) return undefined;
@@ -26,12 +26,12 @@ function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string>
   return typeof tier === 'string' ? { value: tier, evidence: [request.key] } : undefined;
 }
 
-const WHO = { nobody: 'a caller without a token', stranger: 'a caller with a made-up token' } as const;
+const CALLER_NAMES = { nobody: 'a caller without a token', stranger: 'a caller with a made-up token' } as const;
 
-const nameOf = ({ client: { caller, identity } }: Access): string =>
-  caller === 'nobody' || caller === 'stranger' ? WHO[caller] : (identity?.id ?? caller);
+const callerName = ({ client: { caller, identity } }: Access): string =>
+  caller === 'nobody' || caller === 'stranger' ? CALLER_NAMES[caller] : (identity?.id ?? caller);
 
-/** Whether a node accepts or rejects a caller at a class of endpoints as the contract says. */
+/** Tests whether a node accepts or rejects a caller on a class of endpoints as the release's contract prescribes. */
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
@@ -39,25 +39,27 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
   const { status } = view;
   const evidence = [request.key];
   const { refusal } = reading;
-  const said = `${node} responds to ${nameOf(access)} with ${status}${refusal === undefined ? '' : ` ${refusalText(refusal)}`} at ${request.method} ${request.path}`;
+  const refusalSuffix = refusal === undefined ? '' : ` ${refusalText(refusal)}`;
+  const summary = `${node} responds to ${callerName(access)} with ${status}${refusalSuffix} at ${request.method} ${request.path}`;
   const kind = client.identity?.kind;
   const data = { endpoint, status, expected: rule.status, ...omitUndefined({ kind }) };
-  if (meetsAccess(rule, view)) return pass(`${said}, as the contract says`, evidence, { ...data, ...omitUndefined({ refusal }) });
+  if (meetsAccess(rule, view)) return pass(`${summary}, as the contract says`, evidence, { ...data, ...omitUndefined({ refusal }) });
   if (refusal !== undefined) {
     const wanted = rule.refusal ?? 'let in';
-    const isUnknown = refusal === 'unknown-token' && client.identity !== undefined;
-    const seen = isUnknown ? `${node} does not know ${nameOf(access)}'s token (${status} ${refusalText(refusal)})` : said;
-    const healthy = `a healthy node responds with ${rule.status}${rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`}`;
-    return fail('refused', `${seen}; ${healthy}`, evidence, { ...data, refusal, wanted });
+    const isTokenUnknown = refusal === 'unknown-token' && client.identity !== undefined;
+    const actual = isTokenUnknown ? `${node} does not know ${callerName(access)}'s token (${status} ${refusalText(refusal)})` : summary;
+    const expected = `a healthy node responds with ${rule.status}${rule.refusal === undefined ? '' : ` ${refusalText(rule.refusal)}`}`;
+    return fail('refused', `${actual}; ${expected}`, evidence, { ...data, refusal, wanted });
   }
   if (rule.refusal !== undefined && showsLetIn(endpoint, view))
-    return fail('let-in', `${said}: the node accepts it and must reject it`, evidence, data);
+    return fail('let-in', `${summary}: the node accepts it and must reject it`, evidence, data);
   if (endpoint === 'own-chat' && isBareError(view)) {
     const tier = yield* tierOf(ctx, access);
-    if (tier === undefined) return fail('internal-error', `${said}: the node fails before it looks at the request`, evidence, data);
-    const reason = `${said}: it has the tier ${tier.value}, on which ${ctx.contract.release} fails`;
+    if (tier === undefined) return fail('internal-error', `${summary}: the node fails before it looks at the request`, evidence, data);
+    const reason = `${summary}: it has the tier ${tier.value}, on which ${ctx.contract.release} fails`;
     return fail('tier-blocked', reason, [...evidence, ...tier.evidence], { ...data, tier: tier.value });
   }
-  if (status === rule.status || (status >= 200 && status < 300)) return fail('garbage', `${said} with an unexpected body`, evidence, data);
-  return fail('unexpected-status', `${said} instead of ${rule.status}`, evidence, data);
+  if (status === rule.status || (status >= 200 && status < 300))
+    return fail('garbage', `${summary} with an unexpected body`, evidence, data);
+  return fail('unexpected-status', `${summary} instead of ${rule.status}`, evidence, data);
 }

@@ -16,7 +16,7 @@ const failsAfter = (pauseMs: number): Edit => instead((request) => pauseOf(reque
 const observing = (observeMs: number): Partial<Cluster> => ({ limits: { ...healthy().started.cluster.limits, observeMs } });
 
 describe('a balancer whose idle connections are closed by the nodes', () => {
-  it('is found by the pause that a run has anyway', () => {
+  it('is detected during the idle time that the run has anyway', () => {
     const { results } = rerun({
       checks: [balancerParity],
       cluster: { ...observing(60_000), allow: ['spends'] },
@@ -29,14 +29,14 @@ describe('a balancer whose idle connections are closed by the nodes', () => {
     });
   });
 
-  it('is probed after pauses where it returned one error in the run', () => {
+  it('is probed after pauses if it returned one error during the run', () => {
     let chats = 0;
     const oneError = instead((request, one) => http({ balancer: true, chat: true })(request, one) && chats++ === 0, BAD_GATEWAY);
     const { results } = rerun({ checks: [balancerParity, routeMatrix], cluster: observing(0), edits: [oneError, failsAfter(900)] });
     expect(results.get(ANSWERS)).toMatchObject({ status: 'fail', data: { failed: 9, of: 9 } });
   });
 
-  it('is not waited for by a run that only reads', () => {
+  it('does not make a read-only run wait', () => {
     const { results, sent } = rerun({ checks: [balancerParity], cluster: { ...observing(60_000), allow: [] }, edits: [failsAfter(5_000)] });
     expect(results.get(ANSWERS)?.status).toBe('pass');
     expect(sent.some((request) => pauseOf(request) > 0)).toBe(false);

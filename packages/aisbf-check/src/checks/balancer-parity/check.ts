@@ -16,9 +16,13 @@ import { judgeResponses } from './responses.js';
 
 const CHECK = 'balancer-parity';
 const entry = 'balancer' as const;
-const CLOSED = 'the balancer does not pass the root on, and no identity is declared whose chats could be sent instead';
-const VALIDATED = 'the balancer does not pass the root on, and rejects an empty chat itself: only completions reach the nodes';
+const ROOT_BLOCKED_REASON = 'the balancer does not forward GET /, and no identity is declared whose chats could be sent instead';
+const EMPTY_CHAT_BLOCKED_REASON = 'the balancer does not forward GET /, and rejects an empty chat itself: only completions reach the nodes';
 
+/**
+ * Sends many `GET /` requests through the balancer and compares them with the same requests to each node. One test case per node (`reach`)
+ * tests that the node gets traffic, and one more (`answers`) evaluates the balancer's responses.
+ */
 export const balancerParity: Check<BalancerParityKind> = defineCheck({
   id: CHECK,
   title: 'the balancer responds like its nodes, and uses each of them and no other upstream',
@@ -40,27 +44,29 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
       (sum, { id }) => sum + directRoots(ctx, id).length + deliveryRequests(ctx, toNode(id)).length,
       DELIVERY_REQUESTS + repeatedRequests(ctx),
     );
-    // Twice where the root is closed: chats without content follow.
+    // The balancer's requests count twice: if it blocks `GET /`, they are repeated as empty chats.
     return { requests: 2 * balancerRoots(ctx).length + freshClientRoots(ctx).length + requestsAfterPauses(ctx) + direct, completions: 0 };
   },
   *judge({ node }, ctx) {
     const traffic = yield* rootTraffic(ctx, undefined);
-    if (traffic.closedRoot !== undefined && traffic.sent.length === 0) return undeclared('user', CLOSED, [traffic.closedRoot.request.key]);
+    if (traffic.closedRoot !== undefined && traffic.sent.length === 0)
+      return undeclared('user', ROOT_BLOCKED_REASON, [traffic.closedRoot.request.key]);
     if (traffic.closedRoot !== undefined && areValidatedInFront(traffic.sent, traffic.closedRoot))
       return notApplicable(
         'inconclusive',
-        VALIDATED,
+        EMPTY_CHAT_BLOCKED_REASON,
         traffic.sent.map(({ request }) => request.key),
         { because: 'validates-chats' },
       );
     if (node !== undefined) return yield* judgeReach(ctx, traffic, node);
-    const responses = judgeResponses(ctx, traffic);
+    const result = judgeResponses(ctx, traffic);
     const nodes = probedNodes(ctx.cluster).map(({ id }) => toNode(id));
-    const corrupted = responses.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
+    const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;
-    if (traffic.closedRoot !== undefined) return withData(responses, { isRootClosed: true });
-    if (responses.status !== 'pass') return yield* withPattern(ctx, responses);
-    const later = judgeResponses(ctx, { ...traffic, balanced: originsOf(traffic.prints, yield* rootsAfterPauses(ctx)) });
-    return yield* withPattern(ctx, later.status === 'fail' ? later : responses);
+    if (traffic.closedRoot !== undefined) return withData(result, { isRootClosed: true });
+    if (result.status !== 'pass') return yield* withPattern(ctx, result);
+    const afterPauses = yield* rootsAfterPauses(ctx);
+    const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: originsOf(traffic.prints, afterPauses) });
+    return yield* withPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
   },
 });

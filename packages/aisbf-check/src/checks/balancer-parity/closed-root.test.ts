@@ -12,7 +12,7 @@ const POSTS = http({ balancer: true, method: 'POST' });
 
 const page = (status: number) => answered(status, '<html>', { headers: { 'content-type': 'text/html', server: 'nginx' } });
 
-/** That lab passes only chats on, so its record holds what nodes say to empty ones through the balancer. */
+/** The balancer in this record forwards only chats, so the record has the nodes' responses to empty chats through it. */
 const resultsOf = (edits: readonly Edit[], cluster: Partial<Cluster> = {}) =>
   rerun({ record: stored('chats-only'), checks: [balancerParity], cluster, edits }).results;
 
@@ -24,11 +24,11 @@ test.each([
   expect(resultsOf(edits).get(ANSWERS)?.status).toBe(status);
 });
 
-describe('a balancer whose root is not for applications', () => {
+describe('a balancer that does not forward GET /', () => {
   const codes = (status: number, cluster: Partial<Cluster> = {}) =>
     [...resultsOf([instead(GETS, page(status))], cluster).values()].map(({ status, code }) => `${status} ${code}`);
 
-  it.each([200, 302, 403, 404, 503])('HTTP %i: is judged by what applications request', (status) => {
+  it.each([200, 302, 403, 404, 503])('is evaluated with empty chats if GET / returns HTTP %i', (status) => {
     expect(codes(status)).toEqual(['pass ok', 'pass ok', 'pass ok', 'pass ok']);
   });
 
@@ -36,22 +36,22 @@ describe('a balancer whose root is not for applications', () => {
     ['a redirect without a page', answered(302, '', { headers: { location: '/login' } })],
     ['the JSON of another service', answered(200, { service: 'shop' })],
     ['a closed connection', unanswered('reset')],
-  ])('%s is no failure', (_, outcome) => {
+  ])('passes if GET / gets %s', (_, outcome) => {
     expect(resultsOf([instead(GETS, outcome)]).get(ANSWERS)).toMatchObject({ status: 'pass', data: { isRootClosed: true } });
   });
 
-  it('says what to declare where nobody may chat', () => {
+  it('says what to declare if no identity may chat', () => {
     expect(new Set(codes(404, { identities: [] }))).toEqual(new Set(['not-evaluated need-missing']));
   });
 
-  it('still fails where chats meet nobody either', () => {
+  it('still fails if chats reach no node either', () => {
     expect(resultsOf([instead(http({ balancer: true }), page(404))]).get(ANSWERS)).toMatchObject({
       status: 'fail',
       code: 'balancer-failed',
     });
   });
 
-  it('does not take failures for a closed root', () => {
+  it('does not mistake failures for a blocked root path', () => {
     expect(codes(502)).toContain('fail balancer-failed');
   });
 });

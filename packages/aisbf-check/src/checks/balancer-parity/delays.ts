@@ -18,56 +18,60 @@ import type { BalancerParityKind } from './kind.js';
 
 type Result = TestResult<BalancerParityKind>;
 
-/** Any node may be what delays a request, so each one is a control in every round. With more of them that is a load. */
-const MAX_NODES = 8;
+/** Any node may cause a delay, so every round also probes each node directly as a control. With more nodes that would be too much load. */
+const MAX_CONTROL_NODES = 8;
 
-const controlsOf = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_NODES ? [] : probedNodes(cluster));
+const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_CONTROL_NODES ? [] : probedNodes(cluster));
 
-export const repeatedRequests = (ctx: CheckContext): number => mostRepeats(ctx, controlsOf(ctx).length);
+export const repeatedRequests = (ctx: CheckContext): number => mostRepeats(ctx, controlNodes(ctx).length);
 
 const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.servedBy?.node;
 
-/** Where all late responses came from one of several nodes, it is the link to that node. */
-function delayIn(own: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
-  const [node, ...more] = new Set(lateAlone(own, controls, SLOW_MS).map(nodeOf));
-  const [there, others] = partition(own, (one) => nodeOf(one) === node);
-  if (node === undefined || more.length > 0 || others.length === 0) return delayPatternOf(own, controls);
-  const delay = delayPatternOf(there, controls);
+/** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
+function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
+  const [node, ...otherLateNodes] = new Set(lateAlone(samples, controls, SLOW_MS).map(nodeOf));
+  const [fromNode, others] = partition(samples, (one) => nodeOf(one) === node);
+  if (node === undefined || otherLateNodes.length > 0 || others.length === 0) return delayPatternOf(samples, controls);
+  const delay = delayPatternOf(fromNode, controls);
   return delay && { ...delay, node };
 }
 
-/** Where reads on new connections take so long: whether any read on an open one took half of that. */
-const howSlow = (own: readonly Exchange[], ms: number): 'slow' | 'slow-to-connect' =>
-  own.some(({ request, tookMs }) => request.method === 'GET' && !request.fresh && 2 * tookMs < ms) ? 'slow-to-connect' : 'slow';
+/** Tells slow connecting from general slowness: only connecting is slow if a read on an open connection took less than half of `ms`. */
+const classifySlowness = (exchanges: readonly Exchange[], ms: number): 'slow' | 'slow-to-connect' =>
+  exchanges.some(({ request, tookMs }) => request.method === 'GET' && !request.fresh && 2 * tookMs < ms) ? 'slow-to-connect' : 'slow';
 
-/** Looks at all that went through the balancer in the run, and repeats a read that failed or came late. */
+/**
+ * Refines a result with all traffic that the run sent through the balancer. It repeats a read that failed or was late to find a pattern,
+ * and turns a pass into a failure if the balancer delays responses that the nodes serve in time.
+ */
 export function* withPattern(ctx: CheckContext, result: Result): Judging<Result> {
-  // Reads on open connections are sent by checks that wait for all others themselves.
+  // Wait an extra turn: the checks that send reads on open connections wait for all other checks themselves.
   if (result.code === 'too-slow') yield* afterAll();
   const observations = [...(yield* afterAll()).all()].filter(({ question }) => question.kind === 'http');
   const all = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
-  const [own, direct] = partition(all.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
-  if (result.code === 'too-slow') return withData(result, { delay: howSlow(own, result.data.ms ?? 0) });
+  const [viaBalancer, direct] = partition(all.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
+  if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
   const balanced = observations.filter(({ question }) => question.factors.entry === 'balancer');
   const { samples = [] } = seriesOf(balanced, ctx.cluster).find(({ site }) => site.every(({ kind }) => kind === 'balancer')) ?? {};
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
     yield* repeatFailed(ctx, { kind: 'balancer' }, samples, all);
     return result;
   }
-  const nodes = controlsOf(ctx).map(({ id }) => toNode(id));
+  const nodes = controlNodes(ctx).map(({ id }) => toNode(id));
   const slowNodes = slowNodesIn(direct);
-  const unexplained = own.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
-  const read = nodes.length === 0 || balanced.some(({ admission }) => admission?.limited) ? undefined : lateReadIn(unexplained, direct);
-  const delay = read && (yield* repeatLate(ctx, read, nodes, delayIn));
-  if (read === undefined || delay === undefined) return result;
+  const unexplained = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
+  const wasRateLimited = balanced.some(({ admission }) => admission?.limited);
+  const lateRead = nodes.length === 0 || wasRateLimited ? undefined : lateReadIn(unexplained, direct);
+  const delay = lateRead && (yield* repeatLate(ctx, lateRead, nodes, delayIn));
+  if (lateRead === undefined || delay === undefined) return result;
   const { pattern, ms, late, detail } = delay;
-  // A few pauses may meet one node by chance. Earlier ones in front of other nodes show that.
-  const earlier = new Set(lateAlone(own, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []));
-  const node = pattern === 'pauses' && earlier.size > 1 ? undefined : delay.node;
-  const reason = `${read.request.method} ${read.request.path} through the balancer${node ? ` to ${node}` : ''}, beside the nodes directly: ${detail}`;
+  // A few pauses may hit the same node by chance. If earlier pauses involved several nodes, no node is named.
+  const nodesWithEarlierPauses = new Set(lateAlone(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []));
+  const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
+  const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
   const evidence = late.map(({ key }) => key);
   return fail('delayed', reason, evidence, {
-    delay: pattern === 'slow' && !node && read.request.fresh ? howSlow(own, ms) : pattern,
+    delay: pattern === 'slow' && !node && lateRead.request.fresh ? classifySlowness(viaBalancer, ms) : pattern,
     ms,
     ...omitUndefined({ servedNode: node }),
   });

@@ -1,40 +1,40 @@
 import type { PatternName } from '../../model/pattern-name.js';
 import type { DeliveryKind } from '../scenarios/delivery.js';
 
-/** How many requests of some kind failed. */
-type Failed = { readonly failed: number; readonly of: number };
+/** A failure rate: `failed` out of `of` requests. */
+type FailureRate = { readonly failed: number; readonly of: number };
 
-/** What `balancer-parity` says of a node behind the balancer, and of the balancer's responses. */
+/** The result codes and data of the `balancer-parity` check, which compares the balancer with the nodes behind it. */
 export interface BalancerParityKind {
   readonly code: 'node-not-reached' | 'unknown-upstream' | 'balancer-failed' | 'too-slow' | 'delayed' | DeliveryKind['code'];
-  readonly data: Failed & {
-    /** The quickest response through the balancer, and what each node needs directly, in milliseconds. */
+  readonly data: FailureRate & {
+    /** The fastest response time through the balancer, and the time within which every node responds directly. */
     readonly ms: number;
     readonly directMs: number;
-    /** Which responses come late, and the node from which all of those came. */
+    /** The pattern of the late responses, and the node that served all of them. */
     readonly delay: PatternName;
     readonly servedNode: string;
-    /** The balancer does not pass `GET /` on, so the requests were chats without content. */
+    /** True if the balancer does not forward `GET /`, so that empty chats were sent instead. */
     readonly isRootClosed: boolean;
-    /** Requests through the balancer. */
+    /** The number of requests through the balancer. */
     readonly requests: number;
     /** How many of them reached each node. */
     readonly reached: Readonly<Record<string, number>>;
-    /** As the cluster file says of a node that got none; left out: it says nothing. */
+    /** The `standby` setting of a node that got no request. It is absent if the cluster file does not set it. */
     readonly standby: boolean;
-    /** Names of upstreams that no node of the cluster file has; counted where they are not its nodes. */
+    /** Upstream names that match no node in the cluster file. Upstreams that are certainly not declared nodes come with request counts. */
     readonly upstreams: readonly string[] | Readonly<Record<string, number>>;
-    /** Whether those upstreams list what the declared nodes list. */
+    /** True if those upstreams return the same listing as the declared nodes. */
     readonly respondAsNodes: boolean;
-    /** The same requests to the nodes directly. */
-    readonly direct: Failed;
-    /** Every which request failed, of those that were sent one after the other; null: there is no such order. */
+    /** The failure rate of the same requests when sent directly to the nodes. */
+    readonly direct: FailureRate;
+    /** Describes a pattern in which every nth sequential request failed. It is null if there is no such pattern. */
     readonly period: { readonly every: number; readonly first: number; readonly chance: number; readonly of: number } | null;
-    /** How likely the balancer would fail so often if it failed no more often than its nodes, and whether that is too unlikely. */
+    /** The probability of this many failures if the balancer were as reliable as its nodes, and whether that is too low for chance. */
     readonly chance: number;
     readonly excess: boolean;
     /** Failures by status, or by error class where there was no response. */
     readonly statuses: Readonly<Record<string, number>>;
-    readonly byNode: Readonly<Record<string, Failed & { readonly by?: 'effect' }>>;
+    readonly byNode: Readonly<Record<string, FailureRate & { readonly by?: 'effect' }>>;
   };
 }

@@ -8,10 +8,10 @@ import { requestsToMeetAll } from '../scenarios/balancer-roots.js';
 import { balancerParity } from './check.js';
 
 const run = (...edits: readonly Edit[]): Rerun => rerun({ checks: [balancerParity], edits });
-/** Of the three nodes, then of the responses as such. */
+/** The statuses of the 3 nodes, followed by that of the balancer's responses. */
 const statusesOf = ({ ctx, results }: Rerun) => balancerParity.cells(ctx).map((testCase) => results.get(caseId(testCase))?.status);
 
-test('a balancer that picks a node by the token is not accused, and gets no made-up token', () => {
+test('does not fail a balancer with token affinity, and sends it no made-up token', () => {
   const byToken = run(servedBy(({ bearer }) => (bearer.kind === 'none' ? 'aisbf-1' : 'aisbf-2')));
   expect(statusesOf(byToken)).toEqual(['pass', 'pass', 'not-applicable', 'pass']);
   expect(new Set(byToken.sent.flatMap((request) => (request.kind === 'http' ? request.bearer.kind : [])))).toEqual(
@@ -19,24 +19,24 @@ test('a balancer that picks a node by the token is not accused, and gets no made
   );
 });
 
-test('a balancer that picks a node by the address of a client is in order', () => {
+test('accepts a balancer with client address affinity', () => {
   expect(statusesOf(run(servedBy(({ fromAddress = 0 }) => `aisbf-${1 + (fromAddress % 3)}`)))).toEqual(['pass', 'pass', 'pass', 'pass']);
 });
 
 test.each([
   [['aisbf-1', 'aisbf-2', 'aisbf-3'], 'pass'],
   [['aisbf-1', 'aisbf-2'], 'fail'],
-])('behind a cache that holds the root and names no upstream, the third node with the upstreams %j: %s', (upstreams, status) => {
+])("behind a cache that serves GET / without an upstream header, with upstreams %j, the third node's status is %s", (upstreams, status) => {
   // Other clients request addresses that the cache does not hold.
   const cached: Edit = (one) => (one.question.kind === 'http' && one.question.path === '/' ? unnamed(one) : undefined);
   expect(statusesOf(run(inTurn(...upstreams), cached))).toEqual(['pass', 'pass', status, 'pass']);
 });
 
-test('other clients are sent only where a node got nothing', () => {
+test('probes as other clients only if a node got no request', () => {
   expect(run().sent.some((request) => request.kind === 'http' && request.fromAddress !== undefined)).toBe(false);
 });
 
-test('without a header a node that answers as no other does is reached by effect, and that is said', () => {
+test('recognizes a node by its unique response if there is no upstream header, and says so', () => {
   const { results } = rerun({
     checks: [balancerParity],
     cluster: { entry: { url: 'https://balancer' } },
@@ -44,7 +44,7 @@ test('without a header a node that answers as no other does is reached by effect
   });
   expect(results.get('balancer-parity/aisbf-2/-/-/balancer/reach')).toMatchObject({ status: 'pass', data: { by: 'effect' } });
   expect(results.get('balancer-parity/aisbf-2/-/-/balancer/reach')?.reason).toContain('inferred');
-  // The others answer alike: nothing tells which of them it was.
+  // The other nodes respond identically, so they cannot be distinguished.
   expect(results.get('balancer-parity/aisbf-1/-/-/balancer/reach')).toMatchObject({ status: 'not-evaluated', code: 'need-missing' });
   expect(results.get('balancer-parity/-/-/-/balancer/answers')).toMatchObject({
     status: 'pass',
@@ -52,13 +52,13 @@ test('without a header a node that answers as no other does is reached by effect
   });
 });
 
-test.each([1, 2, 3, 7, 12, 20])('with %i nodes a fair balancer leaves one out once in a thousand runs at most', (nodes) => {
+test.each([1, 2, 3, 7, 12, 20])('with %i nodes, a fair balancer misses a node in at most 1 run of 1000', (nodes) => {
   const requests = requestsToMeetAll(nodes);
   expect(nodes === 1 ? 0 : nodes * (1 - 1 / nodes) ** requests).toBeLessThanOrEqual(0.001);
   expect(requests).toBeGreaterThanOrEqual(2 * nodes);
 });
 
-test('a chat through an upstream that may be a node by another name says nothing of who served it; one through a stranger does', () => {
+test('attributes a chat to an unknown upstream only if that cannot be a declared node under another name', () => {
   const chatsFromPod = patched(http({ balancer: true, chat: true }), () => ({ servedBy: { raw: 'pod' } }));
   const namesPod = (...upstreams: readonly string[]): boolean => {
     const { results } = rerun({ checks: [balancerParity, routeMatrix], edits: [inTurn(...upstreams), chatsFromPod] });

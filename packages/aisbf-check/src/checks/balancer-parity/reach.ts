@@ -11,89 +11,96 @@ import type { BalancedRequest, RootTraffic } from '../scenarios/root-traffic.js'
 import type { BalancerParityKind } from './kind.js';
 import { nothingCame, tally } from './tally.js';
 
-const INFERRED = ' (inferred: its responses are unique, and no header names it)';
+const INFERRED_NOTE = ' (inferred: its responses are unique, and no header names it)';
 
 /**
- * What other clients show of a node that got nothing from this one: balancers may send a client always to the same node, by its address, a header
- * or the path. That is no fault.
+ * Probes as other clients, for a node that got none of this client's requests. A balancer may pin each client to one node by address, header
+ * or path, and such affinity is not a fault.
  */
-function* judgeByOthers(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
-  const others = yield* freshClients(ctx, undefined);
-  const all = [...traffic.balanced, ...others];
+function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
+  const otherClientRequests = yield* freshClients(ctx, undefined);
+  const all = [...traffic.balanced, ...otherClientRequests];
   const evidence = all.map(({ request }) => request.key);
-  const nodesMet = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
-  const [own, reached] = [tally(nodesMet(traffic.balanced)), tally(nodesMet(all))];
+  const servingNodes = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
+  const [reachedByThisClient, reached] = [tally(servingNodes(traffic.balanced)), tally(servingNodes(all))];
   const by = all.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
-  const declared = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
-  const data = { requests: all.length, reached, by, ...omitUndefined({ standby: declared }) };
-  const met = Object.keys(reached);
-  const here = reached[node] ?? 0;
-  const one = `all ${traffic.balanced.length} requests of this client went to ${Object.keys(own).join(', ') || 'others'}`;
-  if (here > 0)
-    return pass(`${here} of ${others.length} requests of other clients reached ${node}; ${one} (affinity, or a cache)`, evidence, data);
-  if (declared === true) {
+  const isStandby = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
+  const data = { requests: all.length, reached, by, ...omitUndefined({ standby: isStandby }) };
+  const reachedNodes = Object.keys(reached);
+  const hits = reached[node] ?? 0;
+  const affinityText = `all ${traffic.balanced.length} requests of this client went to ${Object.keys(reachedByThisClient).join(', ') || 'others'}`;
+  if (hits > 0)
+    return pass(
+      `${hits} of ${otherClientRequests.length} requests of other clients reached ${node}; ${affinityText} (affinity, or a cache)`,
+      evidence,
+      data,
+    );
+  if (isStandby === true) {
     const reason = `${node} is a standby, and none of ${all.length} requests through the balancer reached it`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'standby' });
   }
-  // Nodes that respond alike may be one node, or all of them.
-  if (met.length === 0) return undeclared('upstreamHeader', `only one node was seen to respond, so ${node} is not judged`, evidence);
-  if (met.length === 1) {
-    const reason = `${one}, and so did those of other clients sent from here: affinity or a standby looks like this, so ${node} is not judged`;
+  // Without an upstream header, identical responses may come from one node or from all of them.
+  if (reachedNodes.length === 0)
+    return undeclared('upstreamHeader', `only one node was seen to respond, so ${node} is not judged`, evidence);
+  if (reachedNodes.length === 1) {
+    const reason = `${affinityText}, and so did those of other clients sent from here: affinity or a standby looks like this, so ${node} is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
   }
   if (isAffinityByToken(all)) {
     const reason = `each declared token always reached the same node, and none of them ${node}: that is affinity, so ${node} is not judged`;
     return notApplicable('inconclusive', reason, evidence, { ...data, because: 'one-node-only' });
   }
-  const inferred = by === 'header' ? '' : INFERRED;
+  const inferred = by === 'header' ? '' : INFERRED_NOTE;
   const reason = `none of ${all.length} requests through the balancer reached ${node}, which responds directly${inferred}`;
   return fail('node-not-reached', reason, evidence, data);
 }
 
-/** Which nodes the requests met: the same for every node, and there are more requests than nodes. */
-const metBy = oncePer(({ balanced }: RootTraffic) => ({
+/** Counts the requests that reached each node. It is computed once, because the test cases of all nodes need the same counts. */
+const countReachedNodes = oncePer(({ balanced }: RootTraffic) => ({
   evidence: balanced.map(({ request }) => request.key),
   reached: tally(balanced.flatMap(({ served }) => served?.node ?? [])),
 }));
 
-/** Whether the balancer sends anything to that node. */
+/** Tests whether the balancer forwards any request to this node. */
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
   const { balanced, direct, unique, maybeNodes } = traffic;
-  const isDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
-  if (balanced.length === 0 && isDeclared) return nothingCame(traffic);
-  const isNamed = balanced.some(({ http }) => http?.servedBy !== undefined);
-  // Without a header only what a node does unlike all others tells it from them.
-  const byEffect = !isNamed && unique.has(node);
-  if (!isDeclared && !byEffect)
+  const isHeaderDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
+  if (balanced.length === 0 && isHeaderDeclared) return nothingCame(traffic);
+  const hasUpstreamHeader = balanced.some(({ http }) => http?.servedBy !== undefined);
+  // Without an upstream header, a node can be recognized only if its response differs from those of all other nodes.
+  const isInferred = !hasUpstreamHeader && unique.has(node);
+  if (!isHeaderDeclared && !isInferred)
     return undeclared('upstreamHeader', 'cannot identify the upstream: no header names it, and all nodes respond alike');
-  const { evidence, reached } = metBy(traffic);
-  const data = { requests: balanced.length, reached, by: byEffect ? 'effect' : 'header' };
-  const inferred = byEffect ? INFERRED : '';
-  const here = reached[node] ?? 0;
-  if (here > 0) return pass(`${here} of ${balanced.length} requests through the balancer reached ${node}${inferred}`, evidence, data);
-  const inconclusive = (because: string, reason: string, first: readonly string[] = []) =>
-    unknown('inconclusive', reason, [...first, ...evidence], { ...data, because });
+  const { evidence, reached } = countReachedNodes(traffic);
+  const data = { requests: balanced.length, reached, by: isInferred ? 'effect' : 'header' };
+  const inferred = isInferred ? INFERRED_NOTE : '';
+  const hits = reached[node] ?? 0;
+  if (hits > 0) return pass(`${hits} of ${balanced.length} requests through the balancer reached ${node}${inferred}`, evidence, data);
+  const inconclusive = (because: string, reason: string, extraEvidence: readonly string[] = []) =>
+    unknown('inconclusive', reason, [...extraEvidence, ...evidence], { ...data, because });
 
   if (maybeNodes.size > 0) {
     const upstreams = [...maybeNodes].toSorted();
     const reason = `cannot identify the upstream: the balancer names ${upstreams.join(', ')}, and no node in the cluster file has that name`;
     return undeclared('upstream', reason, evidence, { upstreams });
   }
-  // A cache in the balancer responds as a node would, and names none. Other clients request addresses that it does not hold.
+  // A cache in the balancer responds like a node but names no upstream. Other clients request URLs that are not cached.
   const isCached = ({ http, verdict, isForeign }: BalancedRequest) => http?.status === 200 && verdict === undefined && !isForeign;
   const hasName = ({ http }: BalancedRequest) => http?.servedBy !== undefined;
-  if (!byEffect && balanced.every(isCached) && !balanced.every(hasName) && direct.get(node)?.[0]?.http !== undefined) {
+  if (!isInferred && balanced.every(isCached) && !balanced.every(hasName) && direct.get(node)?.[0]?.http !== undefined) {
     const named = (yield* freshClients(ctx, undefined)).filter(hasName);
-    if (named.length >= requestsToMeetAll(probedNodes(ctx.cluster).length)) return yield* judgeByOthers(ctx, traffic, node);
+    if (named.length >= requestsToMeetAll(probedNodes(ctx.cluster).length)) return yield* judgeWithOtherClients(ctx, traffic, node);
   }
-  if (!isNamed && !byEffect) return inconclusive('header-missing', 'no response through the balancer names its upstream');
-  if (byEffect && balanced.every(({ http, isForeign }) => http === undefined || isForeign))
+  if (!hasUpstreamHeader && !isInferred) return inconclusive('header-missing', 'no response through the balancer names its upstream');
+  if (isInferred && balanced.every(({ http, isForeign }) => http === undefined || isForeign))
     return inconclusive('no-node-answered', 'no node responded through the balancer');
   if (direct.get(node)?.[0]?.http === undefined)
     return inconclusive('node-does-not-answer', `${node} does not respond directly either`, [nodeRoot(ctx, node).key]);
-  // What the balancer says by itself reached nobody.
-  const passedOn = balanced.filter(({ http, isForeign }) => (byEffect ? http !== undefined && !isForeign : http?.servedBy !== undefined));
-  if (passedOn.length < requestsToMeetAll(probedNodes(ctx.cluster).length))
+  // Responses that the balancer generated itself did not reach any node.
+  const forwarded = balanced.filter(({ http, isForeign }) =>
+    isInferred ? http !== undefined && !isForeign : http?.servedBy !== undefined,
+  );
+  if (forwarded.length < requestsToMeetAll(probedNodes(ctx.cluster).length))
     return inconclusive('too-few-requests', 'too few requests through the balancer for a result');
-  return yield* judgeByOthers(ctx, traffic, node);
+  return yield* judgeWithOtherClients(ctx, traffic, node);
 }

@@ -13,44 +13,47 @@ import { nothingCame, tally } from './tally.js';
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
   http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
 
-function byNode(balanced: readonly BalancedRequest[]): BalancerParityKind['data']['byNode'] {
+function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKind['data']['byNode'] {
   const names = [...new Set(balanced.flatMap(({ served }) => served?.node ?? []))].toSorted();
   return Object.fromEntries(
     names.map((name) => {
-      const own = balanced.filter(({ served }) => served?.node === name);
-      const { failed, of } = rateOf(own);
-      return [name, { failed, of, ...(own.some(({ served }) => served?.by === 'effect') ? { by: 'effect' as const } : {}) }];
+      const requests = balanced.filter(({ served }) => served?.node === name);
+      const { failed, of } = rateOf(requests);
+      return [name, { failed, of, ...(requests.some(({ served }) => served?.by === 'effect') ? { by: 'effect' as const } : {}) }];
     }),
   );
 }
 
-/** Upstreams that no declared node is: by their names, or unnamed ones that respond as no node does while others respond as nodes do. */
-function strangersOf({ balanced, maybeNodes }: RootTraffic): readonly string[] {
+/**
+ * Returns the upstream of each response that did not come from a declared node. It is recognized by its name in the upstream header or,
+ * without one, by a response that matches no node while other responses do.
+ */
+function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly string[] {
   const named = balanced.flatMap(({ http }) => {
     const { raw, node } = http?.servedBy ?? {};
     return raw === undefined || node !== undefined || maybeNodes.has(raw) ? [] : [raw];
   });
-  const good = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
-  const foreign = good.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
-  return foreign.length === good.length ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
+  const successful = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
+  const foreign = successful.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
+  return foreign.length === successful.length ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
 }
 
-/** Whether not one response came through the balancer in time, though each node responds many times as fast. */
+/** Returns both latencies if even the fastest response through the balancer is many times slower than every node. */
 function laterThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: number; readonly directMs: number } | undefined {
   const spansOf = (sent: readonly RootRequest[]) =>
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
-  const own = spansOf(balanced);
-  const slow = [...direct.values()].flatMap((sent) => slownessOf(own, spansOf(sent), { fewest: 1 }) ?? []);
+  const balancerSpans = spansOf(balanced);
+  const slow = [...direct.values()].flatMap((sent) => slownessOf(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
   return slow[0] && slow.length === direct.size
     ? { ms: slow[0].ms, directMs: Math.max(...slow.map(({ othersMs }) => othersMs)) }
     : undefined;
 }
 
-/** Enough responses, of more than one node: what they have in common is not the link to one of them. */
-const isFromSeveral = (balanced: readonly BalancedRequest[]): boolean =>
+/** True if there are enough responses from more than one node, so that a common delay cannot be due to a single link. */
+const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
   balanced.length >= FEWEST_SLOW && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
 
-/** Whether the balancer responds to every request, and with nodes of the cluster file only. */
+/** Tests that every request through the balancer succeeds in time and is served by a node of the cluster file. */
 export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
   const { balanced } = traffic;
   if (balanced.length === 0) return nothingCame(traffic);
@@ -61,8 +64,8 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
     return withData<BalancerParityKind>(unanswered, { failed, of });
   const { words, data: comparison } = compare(ctx, traffic);
   const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
-  const data = { failed, of, ...comparison, statuses, byNode: byNode(balanced) };
-  const upstreams = tally(strangersOf(traffic));
+  const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
+  const upstreams = tally(unknownUpstreams(traffic));
   const names = Object.keys(upstreams);
   if (names.length > 0) {
     const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${words})`;
@@ -70,13 +73,13 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
   if (failed > 0) return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${words})`, evidence, data);
-  const hasMetAll = of >= requestsToMeetAll(probedNodes(ctx.cluster).length);
-  const slow = hasMetAll || isFromSeveral(balanced) ? laterThanEveryNode(traffic) : undefined;
+  const hasEnoughRequests = of >= requestsToMeetAll(probedNodes(ctx.cluster).length);
+  const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? laterThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {
     const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
     return fail('too-slow', reason, evidence, { ...data, ...slow, failed: of });
   }
-  if (!hasMetAll)
+  if (!hasEnoughRequests)
     return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
       ...data,
       because: 'too-few-requests',

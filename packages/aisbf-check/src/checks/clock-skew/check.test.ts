@@ -12,7 +12,7 @@ import { clockSkew } from './check.js';
 
 const STARTED_MS = Date.parse(healthy().started.at);
 
-/** What a clock tells so long after the run began, in milliseconds since that beginning; undefined: nothing. */
+/** The time that a clock reports at a moment of the run, both in milliseconds since its start. Undefined means no time. */
 type Tells = (atMs: number) => number | undefined;
 const ahead =
   (ms: number): Tells =>
@@ -32,7 +32,7 @@ function telling({ question, outcome }: Observation, timeMs: number): Outcome {
   return { kind: 'answered', answer: { ...outcome.answer, headers: { ...headers, ...date }, headersMs: 5 } };
 }
 
-/** The clocks of these nodes, `redis` or `sql` tell that, and all others the right time: a reading that is repeated needs a time of its own. */
+/** Sets the clocks of these nodes, `redis` or `sql`, and gives all others the correct time. A repeated reading needs its own time. */
 const clocks =
   (wrong: Readonly<Record<string, Tells>> = {}): Edit =>
   (one) => {
@@ -77,14 +77,14 @@ goesRed(clockSkew, [
     edits: [clocks({ 'aisbf-2': ahead(10_000) }), storesDown],
   },
   {
-    fault: 'a node whose server stands still is ten seconds ahead: others are sure',
+    fault: 'a blocked node is 10 s ahead of clocks that are certain',
     cell: 'aisbf-3/-/-/-/-',
     code: 'clock-skewed',
     stillGreen: ['aisbf-1/-/-/-/-', '-/-/-/-/redis'],
     edits: [clocks({ 'aisbf-3': stuckAt(10_000) })],
   },
   {
-    fault: 'a node goes on sending the Date of fifty seconds ago',
+    fault: 'a node keeps sending a Date that is 50 s old',
     cell: 'aisbf-1/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
@@ -93,7 +93,7 @@ goesRed(clockSkew, [
     edits: [clocks({ 'aisbf-1': stuckAt(-50_000) })],
   },
   {
-    fault: 'every node goes on sending an old Date, none the same',
+    fault: 'every node keeps sending a different stale Date',
     cell: '-/-/-/-/redis',
     status: 'unknown',
     code: 'inconclusive',
@@ -110,7 +110,7 @@ goesRed(clockSkew, [
     edits: [clocks({ 'aisbf-2': () => undefined })],
   },
   {
-    fault: 'a page in front of a node tells a time',
+    fault: 'a proxy page in front of a node has its own Date',
     cell: 'aisbf-2/-/-/-/-',
     status: 'unknown',
     code: 'inconclusive',
@@ -142,14 +142,14 @@ function ofTwo(...edits: readonly Edit[]) {
   return { result: results.get('clock-skew/aisbf-1/-/-/-/-'), sent };
 }
 
-test.each([3000, 4900])('%i ms apart is no fault: a Date header may be two seconds behind', (ms) => {
+test.each([3000, 4900])('accepts a difference of %i ms, because a Date header may be 2 s behind', (ms) => {
   expect(ofTwo(clocks({ 'aisbf-2': ahead(ms) })).result?.status).toMatch(/^(pass|unknown)$/);
 });
 
-test('slow responses leave it open, and it is asked again until a quick one tells', () => {
+test('reads a clock again after slow responses until a fast one decides', () => {
   const slow = (where: Where): Edit => patched(where, () => ({ headersMs: 9_000 }));
   expect(ofTwo(clocks(), slow(http())).result).toMatchObject({ status: 'unknown', data: { because: 'too-slow' } });
-  // The first reading of a node is the one that decided the contract.
+  // A node's first reading is the probe that detected the release.
   const { result, sent } = ofTwo(
     clocks(),
     slow((_, { round }) => round === 0),
@@ -158,7 +158,7 @@ test('slow responses leave it open, and it is asked again until a quick one tell
   expect(sent.map(({ factors }) => factors.node)).toEqual(['aisbf-1', 'aisbf-2']);
 });
 
-test('a server that stood still tells an old time until its next tick, and is not blamed for it', () => {
+test('does not fail a blocked server that reports a stale time until its next tick', () => {
   const oldAtFirst =
     (ms: number): Tells =>
     (atMs) =>
@@ -174,7 +174,7 @@ test('a server that stood still tells an old time until its next tick, and is no
   ]);
 });
 
-test('where our own clock was set meanwhile, nobody is said to be apart', () => {
+test('reports no skew if the local clock was adjusted during the readings', () => {
   const { ctx, seen } = rerun({ checks: [clockSkew], edits: [clocks({ redis: ahead(60_000) })] });
   const redis = { check: 'clock-skew', part: 'redis' };
   expect(judged(clockSkew, redis, { ...ctx }, seen)).toMatchObject({ status: 'fail', code: 'clock-skewed' });

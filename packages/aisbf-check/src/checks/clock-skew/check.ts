@@ -10,19 +10,19 @@ import { seeminglyApart, surelyApart, surelyTogether } from './bounds.js';
 import { type Clock, clocksOf, MAX_REQUESTS, readingOf } from './clocks.js';
 import { compared } from './comparison.js';
 
-/** What `clock-skew` says of a clock. */
+/** The result codes and data of the `clock-skew` check. */
 export interface ClockSkewKind {
   readonly code: 'clock-skewed';
   readonly data: {
-    /** Bounds of how far it is ahead of the first clock that it differs from. */
+    /** Bounds of how far the clock is ahead of the first clock in `against`. */
     readonly skewMs: { readonly low: number; readonly high: number };
     /** The clocks that it differs from. */
     readonly against: readonly string[];
-    /** What is accepted, in milliseconds. */
+    /** The largest accepted skew, in milliseconds. */
     readonly max: number;
-    /** Whether as many clocks agree with it as differ from it, so that either side may be wrong. */
+    /** True if as many clocks agree with it as differ from it, so that either side may be wrong. */
     readonly tie: boolean;
-    /** By how much the clock of this machine was set meanwhile. */
+    /** How far the clock of this machine was adjusted while the clocks were read. */
     readonly setMs: number;
   };
 }
@@ -34,7 +34,7 @@ const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
     kind === 'node' ? name === testCase.node : testCase.node === undefined && name === testCase.part,
   );
 
-/** Reads a clock for the first time. Ends the test case where it does not respond. */
+/** Reads a clock for the first time. Ends the test case if its server does not respond. */
 function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
   const request = readingOf(ctx, clock, 0);
   if (request.kind === 'http') {
@@ -47,10 +47,11 @@ function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
 
 function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockSkewKind>> {
   yield* readFirst(ctx, clock);
-  const { own, others, ownClockSetMs } = yield* compared(ctx, clock);
+  const { own: measured, others, ownClockSetMs } = yield* compared(ctx, clock);
   const { name } = clock;
-  const evidence = own?.readings.map(({ question: request }) => request.key) ?? [];
-  if (own?.bounds === undefined) return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
+  const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
+  if (measured?.bounds === undefined)
+    return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
   if (others.length === 0)
     return unknown('inconclusive', `there is no other clock to compare ${name} with`, evidence, { because: 'nobody-to-compare-with' });
   const max = ctx.cluster.limits.maxClockSkewMs;
@@ -59,31 +60,32 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
     const reason = `the clock of this machine was set by ${setMs} ms while clocks were read`;
     return unknown('inconclusive', reason, evidence, { because: 'own-clock-set', setMs });
   }
-  const apart = others.filter(({ skew }) => surelyApart(skew, max));
-  const [first] = apart;
-  if (first !== undefined && apart.length * 2 >= others.length) {
-    const against = apart.map((other) => other.name);
+  const skewed = others.filter(({ skew }) => surelyApart(skew, max));
+  const [first] = skewed;
+  if (first !== undefined && skewed.length * 2 >= others.length) {
+    const against = skewed.map((other) => other.name);
     const seconds = Math.round((first.skew.low + first.skew.high) / 2000);
     const reason = `${name} is ${Math.abs(seconds)} s ${seconds < 0 ? 'behind' : 'ahead of'} ${against.join(', ')}; ${max} ms are accepted`;
     return fail('clock-skewed', reason, evidence, {
       skewMs: { low: Math.round(first.skew.low), high: Math.round(first.skew.high) },
       against,
       max,
-      tie: apart.length * 2 === others.length || others.length === 1,
+      tie: skewed.length * 2 === others.length || others.length === 1,
     });
   }
-  const seemingly = others.filter(({ skew }) => seeminglyApart(skew, max)).map((other) => other.name);
-  if (seemingly.length * 2 >= others.length) {
-    const reason = `${name} and ${seemingly.join(', ')} report different times, and one may be old: its server was blocked`;
-    return unknown('inconclusive', reason, evidence, { because: 'time-may-be-old', against: seemingly });
+  const possiblySkewed = others.filter(({ skew }) => seeminglyApart(skew, max)).map((other) => other.name);
+  if (possiblySkewed.length * 2 >= others.length) {
+    const reason = `${name} and ${possiblySkewed.join(', ')} report different times, and one may be stale because its server was blocked`;
+    return unknown('inconclusive', reason, evidence, { because: 'time-may-be-old', against: possiblySkewed });
   }
   if (!others.some(({ skew }) => surelyTogether(skew, max)))
     return unknown('inconclusive', `responses were too slow to read the clock of ${name} within ${max} ms`, evidence, {
       because: 'too-slow',
     });
-  return pass(`${name} is within ${max} ms of ${others.length - apart.length} other clocks`, evidence, { max });
+  return pass(`${name} is within ${max} ms of ${others.length - skewed.length} other clocks`, evidence, { max });
 }
 
+/** Compares the clocks of the nodes, Redis and MySQL. A clock fails if it certainly differs from at least half of the others. */
 export const clockSkew: Check<ClockSkewKind> = defineCheck({
   id: CHECK,
   title: 'the clocks of nodes and stores agree',

@@ -6,49 +6,49 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** Readings of one clock at once at most: each narrows the bounds that a slow response left wide. */
+/** The maximum number of immediate readings of one clock. Each one narrows the bounds that a slow response left wide. */
 const MAX_READINGS = 3;
-/** Where a node seems to be behind: as often more, each so long after the last that its server has surely written the Date anew. */
+/** A node that seems to be behind gets this many more readings, each delayed until the server must have refreshed its Date header. */
 const LATE_READINGS = 2;
-const DATE_WRITTEN_ANEW_MS = 1_250;
-/** Requests that one clock can take. */
+const DATE_REFRESH_MS = 1_250;
+/** The maximum number of requests for one clock. */
 export const MAX_REQUESTS = MAX_READINGS + LATE_READINGS;
 
-/** Something with a clock of its own. */
+/** A server whose clock is compared with the others. */
 export interface Clock {
   readonly kind: 'node' | 'redis' | 'mysql';
   readonly name: string;
 }
 
-/** Every clock of the cluster, in the order of the file. */
+/** Returns every clock of the cluster, in the order of the cluster file. */
 export const clocksOf = oncePer(({ cluster }: CheckContext): readonly Clock[] => [
   ...probedNodes(cluster).map(({ id }): Clock => ({ kind: 'node', name: id })),
   ...(cluster.redis === undefined ? [] : [{ kind: 'redis', name: 'redis' } as const]),
   ...(cluster.mysql === undefined ? [] : [{ kind: 'mysql', name: 'mysql' } as const]),
 ]);
 
-/** In UTC: local times of the server's zone occur twice in the hour in which summer time ends. */
+/** The query uses UTC, because local times are ambiguous in the hour when daylight saving time ends. */
 const NOW_SQL = "SELECT CAST(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000 AS CHAR) AS ms";
-/** Records find the results by these words. */
-const NOW_ASKS = { sql: 'SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) AS CHAR) AS ms', params: [] };
+/** The probe's key is derived from this earlier query, so that stored records still match. */
+const NOW_KEY_QUERY = { sql: 'SELECT CAST(ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000) AS CHAR) AS ms', params: [] };
 
 export type ClockRequest = HttpRequest | RedisRequest | SqlRequest;
 
-/** The nth reading of a clock; a node's first is the probe that others send as well. */
+/** Returns the probe for the nth reading of a clock. Other checks send a node's first probe too, so it costs nothing extra. */
 export function readingOf(ctx: CheckContext, { kind, name }: Clock, nth: number): ClockRequest {
-  const more = nth === 0 ? {} : { nth };
+  const keySuffix = nth === 0 ? {} : { nth };
   if (kind === 'redis') return redisRequest({ name: 'time' }, nth);
-  if (kind === 'mysql') return sqlRequest({ title: 'of its clock', sql: NOW_SQL, asks: NOW_ASKS, ...more });
-  return getRequest(ctx, { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, ...more });
+  if (kind === 'mysql') return sqlRequest({ title: 'of its clock', sql: NOW_SQL, asks: NOW_KEY_QUERY, ...keySuffix });
+  return getRequest(ctx, { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, ...keySuffix });
 }
 
-/** Those after the first. */
+/** Returns the probes for the immediate readings after the first. */
 export const furtherReadingsOf = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
-  Array.from({ length: MAX_READINGS - 1 }, (_, before) => readingOf(ctx, clock, before + 1));
+  Array.from({ length: MAX_READINGS - 1 }, (_, index) => readingOf(ctx, clock, index + 1));
 
-/** Those that wait before they are sent. A store tells its time as it stands. */
+/** Returns the probes for the delayed readings. Redis and MySQL need none, because they never report a stale time. */
 export function lateReadingsOf(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {
   if (kind !== 'node') return [];
-  const late = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_WRITTEN_ANEW_MS };
+  const late = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_REFRESH_MS };
   return Array.from({ length: LATE_READINGS }, (_, nth) => getRequest(ctx, { ...late, nth: `later-${nth}` }));
 }

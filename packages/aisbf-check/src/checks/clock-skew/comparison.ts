@@ -4,53 +4,57 @@ import { type Bounds, type Skew, seeminglyApart, skewOf, surelyTogether } from '
 import { type Clock, furtherReadingsOf, lateReadingsOf } from './clocks.js';
 import { type Time, type Times, timesTold } from './times.js';
 
-/** A clock held against another. */
+/** The skew of a clock relative to one other clock. */
 export interface Comparison {
-  /** Of the other. */
+  /** The name of the other clock. */
   readonly name: string;
   readonly skew: Skew;
 }
 
-/** What a clock told, and how it compares with every other that told a time. */
+/** The readings of one clock (`own`), and its skew relative to every other clock that reported a time. */
 export interface Compared {
   readonly own: Time | undefined;
   readonly others: readonly Comparison[];
+  /** How far the clock of this machine was adjusted during the readings. */
   readonly ownClockSetMs: number;
 }
 
-const isSame = (one: Clock, other: Clock): boolean => one.kind === other.kind && one.name === other.name;
+const isSame = (clock: Clock, other: Clock): boolean => clock.kind === other.kind && clock.name === other.name;
 
-const comparisons = ({ all }: Times, clock: Clock, own: Bounds): readonly Comparison[] =>
+const comparisons = ({ all }: Times, clock: Clock, bounds: Bounds): readonly Comparison[] =>
   all.flatMap((other) =>
-    other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(own, other.bounds) }],
+    other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(bounds, other.bounds) }],
   );
 
-/** Another reading helps where the bounds are too wide to tell either way. */
-const isOpen = ({ skew }: Comparison, max: number): boolean => !seeminglyApart(skew, max) && !surelyTogether(skew, max);
+/** True if the bounds are too wide to decide, so that another reading helps. */
+const isUndecided = ({ skew }: Comparison, max: number): boolean => !seeminglyApart(skew, max) && !surelyTogether(skew, max);
 
-/** It seems behind, and nothing shows that it did not tell an old time. */
-const maybeOld = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
+/** True if the clock appears to be behind, but its timestamp may just be stale. */
+const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
 
-const readingsIn = ({ all }: Times): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
+const countReadings = ({ all }: Times): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
 
-/** Compares a clock that was read with all others, and reads it again as long as that helps. Others may be read again as well: it waits for them. */
+/**
+ * Compares a clock with all others, and reads it again while that can change the outcome. Other test cases do the same for their clocks,
+ * so this returns only after a turn without any new reading.
+ */
 export function* compared(ctx: CheckContext, clock: Clock): Judging<Compared> {
   const max = ctx.cluster.limits.maxClockSkewMs;
   const further = furtherReadingsOf(ctx, clock).values();
   const late = lateReadingsOf(ctx, clock).values();
-  let known = 0;
+  let previousReadings = 0;
   for (let turn = 1; ; turn++) {
     const times = yield* timesTold(ctx, turn);
     const own = times.all.find((one) => isSame(one.clock, clock));
     const others = own?.bounds === undefined ? [] : comparisons(times, clock, own.bounds);
-    const isOld = others.some((one) => maybeOld(one, max));
-    const next = isOld ? late.next() : others.some((one) => isOpen(one, max)) ? further.next() : undefined;
+    const isPossiblyStale = others.some((one) => mayBeStale(one, max));
+    const next = isPossiblyStale ? late.next() : others.some((one) => isUndecided(one, max)) ? further.next() : undefined;
     if (next !== undefined && next.done !== true) {
       yield* observe(next.value);
       continue;
     }
-    const readings = readingsIn(times);
-    if (readings === known) return { own, others, ownClockSetMs: times.ownClockSetMs };
-    known = readings;
+    const readings = countReadings(times);
+    if (readings === previousReadings) return { own, others, ownClockSetMs: times.ownClockSetMs };
+    previousReadings = readings;
   }
 }

@@ -18,7 +18,7 @@ const checks = [configConvergence];
 
 type Made = ConvergenceResponse['changes'][number];
 
-/** One change of the series that is saved on aisbf-1 comes to that. */
+/** Sets the outcome of one change in the series that is saved on aisbf-1. */
 const changed =
   (name: string, change: (made: Made) => Partial<Made>): Edit =>
   ({ question, outcome }) => {
@@ -28,7 +28,7 @@ const changed =
     return { outcome: { kind: 'answered', answer: { ...outcome.answer, changes } } };
   };
 
-/** That node (left out: the database) did not show the change within the five seconds. */
+/** Makes a node (by default the database) miss the change for the full 5 s. */
 const notShown = (name: string, node?: string): Edit =>
   changed(name, ({ watched }) => ({
     watched: watched.map((one) => (one.node === node ? { ...(node && { node }), asked: 9, lastMs: 5000 } : one)),
@@ -36,7 +36,7 @@ const notShown = (name: string, node?: string): Edit =>
 
 const saveGets = (made: Outcome): readonly Edit[] => [changed('saved', () => ({ made, watched: [] }))];
 
-/** What aisbf-3 returns for every listing, instead of showing that change. */
+/** Makes aisbf-3 return this response for every listing instead of showing the change. */
 const listing = (name: string, outcome: Outcome): readonly Edit[] => [
   notShown(name, C),
   instead(http({ node: C, path: '/api/u/probe/models' }), outcome),
@@ -73,7 +73,7 @@ goesRed(configConvergence, [
     edits: [...listing('saved', EMPTY), ...twoWorkersEach()],
   },
   {
-    fault: 'the first node saves into a copy: it is the one to blame, and the next is saved on',
+    fault: 'the first node saves into a copy, so it fails and the next node is used',
     cell: at(A),
     code: 'change-not-seen',
     data: { change: 'saved', stored: false },
@@ -81,7 +81,7 @@ goesRed(configConvergence, [
     edits: [notShown('saved')],
   },
   {
-    fault: 'the first node removes from a copy: nobody else can show it, and the next is saved on',
+    fault: 'the first node removes from a copy, so it fails and the next node is used',
     cell: at(A),
     code: 'change-not-seen',
     data: { change: 'removed', stored: false },
@@ -89,7 +89,7 @@ goesRed(configConvergence, [
     edits: [notShown('removed')],
   },
   {
-    fault: 'it keeps what it once listed, whatever it is told',
+    fault: 'a node keeps its cached listing despite a reload',
     record: 'node-keeps-user-config@aisbf-3',
     cell: 'xilokimu/dipemuva/-/-/-',
     code: 'change-not-seen',
@@ -97,7 +97,7 @@ goesRed(configConvergence, [
     stillGreen: ['lokiguha/dipemuva/-/-/-', 'guwebalo/dipemuva/-/-/-'],
   },
   {
-    fault: 'it keeps what it listed meanwhile',
+    fault: 'a node keeps listing the removed rotation',
     cell: at(C),
     code: 'change-not-seen',
     data: { change: 'removed' },
@@ -105,7 +105,7 @@ goesRed(configConvergence, [
     edits: listing('removed', withRotation?.outcome ?? EMPTY),
   },
   {
-    fault: 'it lists what it listed before, and could not be made to look again',
+    fault: 'a node serves its old listing and could not be reloaded',
     cell: at(C),
     status: 'unknown',
     code: 'inconclusive',
@@ -114,7 +114,7 @@ goesRed(configConvergence, [
     edits: [...listing('saved', EMPTY), refusesLogin(C)],
   },
   {
-    fault: 'the token is unknown there',
+    fault: 'a node does not know the token',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/dipemuva/-/-/-',
     code: 'refused',
@@ -122,14 +122,14 @@ goesRed(configConvergence, [
     stillGreen: ['lokiguha/dipemuva/-/-/-', 'xilokimu/dipemuva/-/-/-'],
   },
   {
-    fault: 'a listing of something else',
+    fault: 'a listing with an unexpected body',
     cell: at(C),
     code: 'garbage',
     stillGreen: others,
     edits: listing('saved', answered(200, { data: 'none' })),
   },
   {
-    fault: 'an error',
+    fault: 'a listing returns an error',
     cell: at(C),
     code: 'unexpected-status',
     data: { status: 500 },
@@ -137,7 +137,7 @@ goesRed(configConvergence, [
     edits: listing('saved', answered(500, 'Internal Server Error')),
   },
   {
-    fault: 'down',
+    fault: 'a node is down',
     record: 'node-down@aisbf-2',
     cell: 'guwebalo/dipemuva/-/-/-',
     code: 'no-answer',
@@ -151,27 +151,38 @@ goesRed(configConvergence, [
     stillGreen: [at(B), at(C)],
     edits: saveGets(answered(500, { success: false, error: 'no' })),
   },
-  { fault: 'the first node says something else to a save', cell: at(A), code: 'garbage', edits: saveGets(answered(200, '<html>')) },
   {
-    fault: 'the first node dies of the save',
+    fault: 'the first node returns an unexpected response to the save',
+    cell: at(A),
+    code: 'garbage',
+    edits: saveGets(answered(200, '<html>')),
+  },
+  {
+    fault: 'the first node crashes on the save',
     cell: at(A),
     code: 'no-answer',
     stillGreen: [at(B), at(C)],
     edits: saveGets(unanswered('reset')),
   },
-  { fault: 'nobody is let in', cell: at(C), status: 'not-evaluated', code: 'need-missing', edits: [A, B, C].map(refusesLogin) },
+  {
+    fault: 'no dashboard accepts the login',
+    cell: at(C),
+    status: 'not-evaluated',
+    code: 'need-missing',
+    edits: [A, B, C].map(refusesLogin),
+  },
   { fault: 'MySQL down', record: 'mysql-down', cell: 'lodibadi/celoxidi/-/-/-', status: 'unknown', code: 'store-unreachable' },
-  { fault: 'nothing may be changed', cell: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
+  { fault: 'mutates is not allowed', cell: at(C), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['spends'] } },
 ]);
 
-test('one save serves all nodes, nothing of it is left, and no node keeps it', () => {
+test('uses one save for all nodes, then removes it and reloads every node', () => {
   const leftover = instead(sql(/rotation_id LIKE/), { kind: 'answered', answer: { kind: 'sql', rows: [{ id: 'aisbf-check-000-old' }] } });
   const { sent, results } = rerun({ checks, edits: [leftover] });
   expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass', 'pass']);
   const [series, ...more] = sent.filter((one) => one.kind === 'convergence');
   expect(more).toEqual([]);
   const said = (steps: readonly Step[] = []) => steps.map((step) => (step.kind === 'http' ? `${step.method} ${step.path}` : step.sql));
-  // The leftover of a killed run goes with it. What is not ours is not looked for.
+  // The leftover of a killed run is removed too. Rotations that this tool did not create are not queried.
   expect(sent.find((one) => one.kind === 'sql' && one.sql.includes('LIKE'))).toMatchObject({ params: ['aisbf-check-%', 'probe'] });
   expect(said(series?.setup)).toEqual(['DELETE /dashboard/api/rotation/aisbf-check-000-old']);
   const save = series?.changes[0]?.make;
@@ -180,7 +191,7 @@ test('one save serves all nodes, nothing of it is left, and no node keeps it', (
   expect(series?.afterwards).toMatchObject([A, B, C].map((id) => ({ to: { id }, path: '/dashboard/user/reload-config' })));
 });
 
-test('a listing before it changes nothing: the nodes are made to look again', () => {
+test('reloads the nodes, so an earlier listing does not affect the result', () => {
   const { sent, results } = rerun({ checks: [sameUserConfig, configConvergence] });
   expect([...results.values()].filter(({ status }) => status !== 'pass')).toEqual([]);
   const watchers = sent.flatMap((one) => (one.kind === 'convergence' ? one.changes.flatMap((change) => change.watchers) : []));
@@ -189,7 +200,7 @@ test('a listing before it changes nothing: the nodes are made to look again', ()
   );
 });
 
-test('without an account of the dedicated test user it has no subject, nor in production', () => {
+test('does not apply in production or without a dashboard account of the dedicated test user', () => {
   const dashboards = (baseCluster.dashboards ?? []).filter(({ username }) => username !== 'alice');
   expect(configConvergence.notApplicable(context({ dashboards }))).toMatch(/dashboard login of the dedicated test user/);
   expect(configConvergence.notApplicable(context({ identities: [{ ...alice, harness: false }] }))).toMatch(/add .*harness: true/);
@@ -199,8 +210,8 @@ test('without an account of the dedicated test user it has no subject, nor in pr
   expect(configConvergence.notApplicable(context({ convergence: { withinSeconds: 5, inProduction: false } }))).toMatch(/production/);
 });
 
-test('passwords are named, never written', () => {
-  // An account whose password has a value: a record holds none.
+test('refers to passwords by name and never includes their values', () => {
+  // A record holds no passwords, so this account gets one here.
   const dashboards = (baseCluster.dashboards ?? [])
     .slice(0, 1)
     .map((account) => ({ ...account, id: 'probe-dashboard', username: 'probe' }));

@@ -18,34 +18,38 @@ import { mostOfSeries } from './series.js';
 
 const CHECK = 'config-convergence';
 
-/** A node that may go on with what it kept from an earlier listing shows nothing by that. */
-function* keptOn(ctx: CheckContext, { node, first = [], ask: send }: Watcher): Judging<ProbeResult | undefined> {
+/** Returns an inconclusive result if the node may still serve a cached listing, in which case a missing change proves nothing. */
+function* excuseCachedListing(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
   if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
     const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
-    return notApplicable('inconclusive', reason, [send.key], { because: 'reload-of-one-worker' });
+    return notApplicable('inconclusive', reason, [listing.key], { because: 'reload-of-one-worker' });
   }
-  const responses = yield* together(first.map((request) => attempt(answered(request))));
+  const responses = yield* together(reloads.map((request) => attempt(answered(request))));
   if (responses.some((response) => response.kind === 'value' && hasForgotten(response.value.view))) return undefined;
   const reason = `${node} was not made to reload, and may show a cached listing`;
-  return unknown('inconclusive', reason, [...first.map(({ key }) => key), send.key], { because: 'config-frozen' });
+  return unknown('inconclusive', reason, [...reloads.map(({ key }) => key), listing.key], { because: 'config-frozen' });
 }
 
 const wordsFor = (ctx: CheckContext): ChangeWords => ({
   shown: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
-  excuse: (watcher) => keptOn(ctx, watcher),
+  excuse: (watcher) => excuseCachedListing(ctx, watcher),
   mustBeLetIn: true,
 });
 
-function* judgeNode(ctx: CheckContext, person: Person, node: string): Judging<TestResult<ConfigConvergenceKind>> {
-  const { lost, landed } = yield* savesOf(ctx, person);
-  const own = lost.find(({ anchor }) => anchor === node);
-  if (own !== undefined) return yield* judgeLost(own);
+function* judgeNode(ctx: CheckContext, user: Person, node: string): Judging<TestResult<ConfigConvergenceKind>> {
+  const { lost, landed } = yield* savesOf(ctx, user);
+  const lostOnNode = lost.find(({ anchor }) => anchor === node);
+  if (lostOnNode !== undefined) return yield* judgeLost(lostOnNode);
   if (landed === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
   const result = yield* judgeChanges(landed.question, node, wordsFor(ctx));
   return { ...result, data: { ...result.data, savedOn: landed.anchor } };
 }
 
+/**
+ * Saves a rotation on the dashboard of one node and removes it again. Every node must show both changes in its model listing within the
+ * declared time. Each test case covers one node, and all of them share one save.
+ */
 export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
   id: CHECK,
   title: 'every node shows a change made on the dashboard of one node within the declared time',
@@ -70,8 +74,8 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     completions: 0,
   }),
   *judge({ node = '' }, ctx) {
-    const person = personOf(ctx);
-    if (person === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
-    return allowed(ctx, 'mutates') ? yield* judgeNode(ctx, person, node) : mutatesNotAllowed('something is saved');
+    const user = personOf(ctx);
+    if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
+    return allowed(ctx, 'mutates') ? yield* judgeNode(ctx, user, node) : mutatesNotAllowed('something is saved');
   },
 });

@@ -1,12 +1,12 @@
 import type { ChangeKind } from '../scenarios/changes.js';
 
-/** What `config-convergence` says of a node: of the changes, and of the save on a dashboard that they begin with. */
+/** The result codes and data of the `config-convergence` check, which tests that a dashboard change reaches every node. */
 export interface ConfigConvergenceKind {
   readonly code: ChangeKind['code'];
   readonly data: ChangeKind['data'] & {
-    /** The node whose dashboard it was saved on. */
+    /** The node on whose dashboard the change was saved. */
     readonly savedOn: string;
-    /** False: the node confirmed the change, and the declared database does not show it. */
+    /** False if the node confirmed the change but the declared database does not show it. */
     readonly stored: boolean;
   };
 }

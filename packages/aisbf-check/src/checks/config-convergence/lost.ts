@@ -8,37 +8,37 @@ import type { ConfigConvergenceKind } from './kind.js';
 import { lostRemoval, saveIn } from './saves.js';
 import type { Series } from './series.js';
 
-/** The node confirmed that it removed the rotation, and the declared database still holds it. */
-function* judgeKept({ anchor, kept, question: request }: Series, lastMs: number): Judging<TestResult<ConfigConvergenceKind>> {
-  const unread = withoutResponse(kept, (yield* observe(kept)).outcome);
-  if (unread !== undefined) return unread;
+/** Evaluates a removal that the node confirmed while the declared database still holds the rotation. */
+function* judgeLostRemoval({ anchor, kept, question: request }: Series, lastMs: number): Judging<TestResult<ConfigConvergenceKind>> {
+  const readFailure = withoutResponse(kept, (yield* observe(kept)).outcome);
+  if (readFailure !== undefined) return readFailure;
   const evidence = [kept.key, request.key];
   const withinMs = request.changes[1]?.withinMs ?? 0;
-  if (lastMs < withinMs) return notEvaluated('withheld', 'it was not waited for', evidence, { because: 'interrupted' });
+  if (lastMs < withinMs) return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
   const reason = `${anchor} confirmed a removal, and the declared database still holds the rotation`;
   return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
 }
 
-/** A save or removal that did not reach the declared database, and whose fault that is. */
+/** Finds out why a dashboard save or removal on a node (`anchor`) did not reach the declared database. */
 export function* judgeLost(series: Series): Judging<TestResult<ConfigConvergenceKind>> {
   const { anchor, save, stored, question: request } = series;
   const observation = yield* observe(request);
   const removal = lostRemoval(observation);
-  if (removal !== undefined) return yield* judgeKept(series, removal.lastMs);
-  const made = saveIn(observation)?.made;
-  const without = withoutResponse(request, observation.outcome) ?? withoutResponse(save, made);
-  if (without !== undefined) return without;
+  if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
+  const saveOutcome = saveIn(observation)?.made;
+  const noResponse = withoutResponse(request, observation.outcome) ?? withoutResponse(save, saveOutcome);
+  if (noResponse !== undefined) return noResponse;
   const evidence = [save.key, request.key];
-  if (made?.kind !== 'answered' || made.answer.kind !== 'http')
+  if (saveOutcome?.kind !== 'answered' || saveOutcome.answer.kind !== 'http')
     return unknown('inconclusive', `${save.key} did not get an HTTP response`, evidence, { because: 'foreign-answer' });
-  const { status } = made.answer;
-  const meaning = saveMeaning(responseView(made.answer));
+  const { status } = saveOutcome.answer;
+  const meaning = saveMeaning(responseView(saveOutcome.answer));
   if (meaning === 'refused' || (status !== 200 && meaning === 'unknown'))
     return fail('unexpected-status', `${anchor} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
   if (meaning === 'unknown') return fail('garbage', `${anchor} returned an unexpected response to a save`, evidence, { status });
   const read = yield* observe(stored);
-  const unread = withoutResponse(stored, read.outcome);
-  if (unread !== undefined) return unread;
+  const readFailure = withoutResponse(stored, read.outcome);
+  if (readFailure !== undefined) return readFailure;
   const withinMs = request.changes[0]?.withinMs ?? 0;
   return fail('change-not-seen', `${anchor} says that it saved, and the declared database does not hold it`, evidence, {
     change: 'saved',

@@ -7,13 +7,13 @@ import { sqlRequest } from '../probes/sql.js';
 /** Prefix of the rotations that this tool creates. It also finds the leftovers of a killed run. */
 export const MARK = 'aisbf-check-';
 const LEFTOVER_MINUTES = 10;
-/** More are left to the next run. */
+/** Any further leftovers are removed by the next run. */
 export const MAX_LEFTOVERS = 8;
 
-/** The rows of one user. */
+/** A SQL condition that matches the rows of one user. Its parameter is the username. */
 export const OWN = 'user_id IN (SELECT id FROM users WHERE username = ?)';
 
-/** An account of the dashboard, and the identity of the same user on the API. */
+/** A user's dashboard account together with the same user's API identity. */
 export interface Person {
   readonly account: DashboardAccount;
   readonly identity: Identity;
@@ -28,7 +28,7 @@ export function personOf(ctx: CheckContext): Person | undefined {
   return undefined;
 }
 
-/** Rotations that killed runs left in the database. */
+/** Returns the query for rotations that killed runs left in the database. */
 export const leftoversRequest = ({ identity }: Person): SqlRequest =>
   sqlRequest({
     title: 'rotations left by killed runs',

@@ -9,60 +9,63 @@ import { openDashboards } from '../scenarios/open-dashboards.js';
 import { leftoversRequest, type Person } from './person.js';
 import { type Series, saveSeries } from './series.js';
 
-/** Of so many nodes the dashboard is tried, until save and removal reach the declared database: from there all nodes must have it. */
+/** An anchor is the node on whose dashboard the change is made. At most this many are tried until a change reaches the database. */
 export const MAX_ANCHORS = 3;
 
-/** Rotations of killed runs. Ends the test case where the database cannot be read. */
-function* leftoversOf(person: Person): Judging<readonly string[]> {
-  const { question: request, outcome } = yield* observe(leftoversRequest(person));
-  const without = withoutResponse(request, outcome);
-  if (without !== undefined) end(without);
+/** Returns the ids of rotations that killed runs left behind. Ends the test case if the database cannot be read. */
+function* leftoversOf(user: Person): Judging<readonly string[]> {
+  const { question: request, outcome } = yield* observe(leftoversRequest(user));
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) end(noResponse);
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   return rows.flatMap(({ id }) => (typeof id === 'string' ? [id] : []));
 }
 
-type Made = ConvergenceResponse['changes'][number];
+type ChangeOutcome = ConvergenceResponse['changes'][number];
 
-const changesIn = ({ outcome }: Observation): readonly Made[] =>
+const changesIn = ({ outcome }: Observation): readonly ChangeOutcome[] =>
   outcome.kind === 'answered' && outcome.answer.kind === 'convergence' ? outcome.answer.changes : [];
 
-/** What became of the save, before any node is asked for it; undefined where it was not tried. */
-export const saveIn = (observation: Observation): Made | undefined => changesIn(observation)[0];
+/** Returns the outcome of the save, which is the first change of the series, or undefined if it was not attempted. */
+export const saveIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
 
-/** What the declared database showed of a change. */
-const inStore = (made: Made | undefined): Made['watched'][number] | undefined => made?.watched.find(({ node }) => node === undefined);
+/** Returns what polling the declared database showed for a change. The database is the only watcher without a node. */
+const databasePolls = (change: ChangeOutcome | undefined): ChangeOutcome['watched'][number] | undefined =>
+  change?.watched.find(({ node }) => node === undefined);
 
-/** A removal that the node confirmed and the declared database never showed: no node can show it either. */
-export function lostRemoval(observation: Observation): Made['watched'][number] | undefined {
-  const seen = inStore(changesIn(observation)[1]);
+/** Returns the database polls of a removal that the node confirmed but the database never showed. No node can show it either. */
+export function lostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
+  const seen = databasePolls(changesIn(observation)[1]);
   return seen !== undefined && seen.shown === undefined ? seen : undefined;
 }
 
-const hasLanded = (observation: Observation): boolean =>
-  inStore(saveIn(observation))?.shown !== undefined && lostRemoval(observation) === undefined;
+const reachedDatabase = (observation: Observation): boolean =>
+  databasePolls(saveIn(observation))?.shown !== undefined && lostRemoval(observation) === undefined;
 
 export interface Saves {
-  /** Those of which a change did not reach the declared database. */
+  /** The attempts in which the save or the removal did not reach the declared database. */
   readonly lost: readonly Series[];
-  /** The one that did. */
+  /** The attempt in which both did. */
   readonly landed: Series | undefined;
 }
 
-/** Saves and removes on one dashboard after the other, until both reach the declared database. Ends the test case where no dashboard is open. */
+/**
+ * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case
+ * if no dashboard accepts the login.
+ */
 export const savesOf = shared(
   ({ account }: Person) => account.id,
-  function* (ctx: CheckContext, person): Judging<Saves> {
-    const leftovers = yield* leftoversOf(person);
-    const open = yield* openDashboards(ctx, person.account);
-    if (open.value.length === 0)
-      end(
-        (yield* closedDashboards(ctx, person.account)) ??
-          needMissing('a session', `no node accepts the login of ${person.account.id}`, open.evidence),
-      );
+  function* (ctx: CheckContext, user): Judging<Saves> {
+    const leftovers = yield* leftoversOf(user);
+    const open = yield* openDashboards(ctx, user.account);
+    if (open.value.length === 0) {
+      const closed = yield* closedDashboards(ctx, user.account);
+      end(closed ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, open.evidence));
+    }
     const lost: Series[] = [];
     for (const anchor of open.value.slice(0, MAX_ANCHORS)) {
-      const series = saveSeries(ctx, person, anchor, leftovers);
-      if (hasLanded(yield* observe(series.question))) return { lost, landed: series };
+      const series = saveSeries(ctx, user, anchor, leftovers);
+      if (reachedDatabase(yield* observe(series.question))) return { lost, landed: series };
       lost.push(series);
     }
     return { lost, landed: undefined };

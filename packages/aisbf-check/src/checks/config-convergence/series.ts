@@ -12,7 +12,7 @@ import { MARK, MAX_LEFTOVERS, OWN, type Person } from './person.js';
 
 type ChangeName = 'saved' | 'removed';
 
-const isThere = ({ identity }: Person, id: string, name: ChangeName): SqlRequest =>
+const rotationQuery = ({ identity }: Person, id: string, name: ChangeName): SqlRequest =>
   sqlRequest({
     title: `rotation there, after it was ${name}`,
     sql: `SELECT rotation_id AS id FROM user_rotations WHERE rotation_id = ? AND ${OWN}`,
@@ -20,12 +20,12 @@ const isThere = ({ identity }: Person, id: string, name: ChangeName): SqlRequest
     nth: name,
   });
 
-/** The models of that user, once more for each change and place: its responses are other ones. */
+/** Returns a watcher that polls the user's model listing on a node. Each change gets its own probe key, because the response differs. */
 function nodeWatcher(ctx: CheckContext, { account, identity }: Person, node: string, id: string, name: ChangeName): Watcher {
   const listed = (present: boolean): Sight => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
   return {
     node,
-    // What a node once read of a user it keeps; without this an earlier listing would be all that it shows.
+    // A node caches a user's configuration. Without a reload it would keep serving the earlier listing.
     first: [reloadRequest(ctx, node, account, `${id} ${name}`)],
     ask: getRequest(ctx, {
       to: toNode(node),
@@ -38,39 +38,43 @@ function nodeWatcher(ctx: CheckContext, { account, identity }: Person, node: str
   };
 }
 
-function changeOf(ctx: CheckContext, person: Person, id: string, name: ChangeName, make: HttpRequest): Change {
-  const nodes = probedNodes(ctx.cluster).map((node) => nodeWatcher(ctx, person, node.id, id, name));
+function changeOf(ctx: CheckContext, user: Person, id: string, name: ChangeName, make: HttpRequest): Change {
+  const nodes = probedNodes(ctx.cluster).map((node) => nodeWatcher(ctx, user, node.id, id, name));
   const stored = (present: boolean): Sight => ({ kind: 'rows', present });
-  const inStore: Watcher = { ask: isThere(person, id, name), until: stored(name === 'saved'), meanwhile: stored(name !== 'saved') };
-  return { name, make, withinMs: windowMs(ctx), watchers: [inStore, ...nodes] };
+  const databaseWatcher: Watcher = {
+    ask: rotationQuery(user, id, name),
+    until: stored(name === 'saved'),
+    meanwhile: stored(name !== 'saved'),
+  };
+  return { name, make, withinMs: windowMs(ctx), watchers: [databaseWatcher, ...nodes] };
 }
 
-/** A rotation without members that is saved on the dashboard of one node and removed again, and what shows that it was. */
+/** The probes that save an empty rotation on one node's dashboard, remove it again, and verify both changes. */
 export interface Series {
-  /** The node. */
+  /** The node whose dashboard is used. */
   readonly anchor: string;
   readonly save: HttpRequest;
-  /** What reads whether the declared database has it then. */
+  /** Reads whether the declared database has the rotation after the save. */
   readonly stored: SqlRequest;
-  /** What reads whether it still has it after the removal. */
+  /** Reads whether the database still has it after the removal. */
   readonly kept: SqlRequest;
-  /** All of it: the database and the API of all nodes are to show both changes. */
+  /** The complete probe: it makes both changes and polls the database and every node for each. */
   readonly question: ConvergenceRequest;
 }
 
-/** @param leftovers rotations of killed runs, which are removed first */
-export function saveSeries(ctx: CheckContext, person: Person, anchor: string, leftovers: readonly string[]): Series {
-  const { account, identity } = person;
+/** @param leftovers the ids of rotations left by killed runs, which are removed first */
+export function saveSeries(ctx: CheckContext, user: Person, anchor: string, leftovers: readonly string[]): Series {
+  const { account, identity } = user;
   const id = `${MARK}${digest([ctx.seed, anchor])}`;
-  const remove = (one: string): HttpRequest => removeRotation(ctx, anchor, account, one);
+  const remove = (rotationId: string): HttpRequest => removeRotation(ctx, anchor, account, rotationId);
   const save = saveRotation(ctx, anchor, account, id, { model_name: `${MARK}${ctx.seed}`, providers: [] });
   const request = convergenceRequest({
     title: `a rotation of ${identity.username ?? ''} saved on the dashboard of ${anchor}, and removed`,
     effect: 'mutates',
     setup: leftovers.map(remove),
-    changes: [changeOf(ctx, person, id, 'saved', save), changeOf(ctx, person, id, 'removed', remove(id))],
+    changes: [changeOf(ctx, user, id, 'saved', save), changeOf(ctx, user, id, 'removed', remove(id))],
     teardown: [remove(id)],
-    // Whoever asks next finds what the database holds, not what it held meanwhile.
+    // A final reload keeps the nodes from serving the temporary rotation to later requests.
     afterwards: probedNodes(ctx.cluster).map((node) => reloadRequest(ctx, node.id, account, `${id} afterwards`)),
   });
   const manualTeardown = sqlRequest({
@@ -82,13 +86,13 @@ export function saveSeries(ctx: CheckContext, person: Person, anchor: string, le
   return {
     anchor,
     save,
-    stored: isThere(person, id, 'saved'),
-    kept: isThere(person, id, 'removed'),
+    stored: rotationQuery(user, id, 'saved'),
+    kept: rotationQuery(user, id, 'removed'),
     question: { ...request, manualTeardown },
   };
 }
 
-/** Requests that one such series can take: each node is made to look and asked for each change, then made to look once more. */
+/** Returns the maximum number of requests of one series. Each node is reloaded and polled for each change, and reloaded again at the end. */
 export function mostOfSeries(ctx: CheckContext): number {
   const nodes = probedNodes(ctx.cluster).length;
   return MAX_LEFTOVERS + 2 * (1 + nodes * 2 * mostSends(windowMs(ctx))) + 1 + nodes;

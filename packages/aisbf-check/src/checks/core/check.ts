@@ -6,22 +6,23 @@ import type { ResultKind, TestResult } from '../../model/test-result.js';
 import type { Judging } from './judging.js';
 import type { SoleCallers } from './sole-callers.js';
 
-/** Everything a check may know besides the answers. Pure data: nothing in it touches the world. */
+/** The inputs of a check other than probe responses. It is plain data and does no I/O. */
 export interface CheckContext {
   readonly cluster: Cluster;
+  /** Describes the endpoints and known quirks of the AISBF release under test. */
   readonly contract: Contract;
-  /** Of this run: unique prompts and row names are derived from it. */
+  /** The seed of this run. Unique prompts and row names are derived from it. */
   readonly seed: string;
-  /** Left out: every identity calls its routes on every node. */
+  /** Set if the budget allows only one identity to call each route on each node. Otherwise every identity calls all of its routes. */
   readonly soleCallers?: SoleCallers;
   /**
-   * Set only while a stored record is judged whose run wrote rows of any declared user, and took no name but `production` for production.
-   * The checks then look for the probes that this run sent.
+   * Set only while re-evaluating a record of an older version, which wrote rows for any declared user and treated only the name
+   * `production` as production. The checks then look for the probes that such a run sent.
    */
   readonly legacyWrites?: true;
 }
 
-/** Upper bound of what a test case can ask for, over all stages. */
+/** How many requests a test case sends, and how many of them are chat completions. */
 export interface Cost {
   readonly requests: number;
   readonly completions: number;
@@ -33,36 +34,38 @@ export interface CostPart extends Cost {
 }
 
 /**
- * A check is a record: its test cases, and the one function that judges them. Pure: what it needs of the cluster it yields as probes.
+ * A check lists its test cases (`cells`) and evaluates each one (`judge`). It does no I/O: it yields probes, which the runner sends.
+ * `K` declares the codes and data of its results.
  */
 export interface Check<K extends ResultKind = ResultKind> {
   readonly id: string;
-  /** Never set: it tells the compiler what the check's results hold. */
+  /** Never set at run time. It only carries the type `K` for the compiler. */
   readonly kind?: K;
-  /** A positive statement: 'every node uses the shared database'. */
+  /** States what holds if the check passes, such as 'every node uses the shared database'. */
   readonly title: string;
   readonly layer: Layer;
   readonly severity: Severity;
-  /** Raised when the meaning of a result changes; stored in the record. */
+  /** Increase it when the meaning of a result changes. It is stored in the run record. */
   readonly version: number;
-  /** Undefined: it applies. A sentence: why it has no subject here (no Redis declared, one node only). */
+  /** Returns why the check does not apply to this cluster (no Redis declared, only one node), or undefined if it applies. */
   notApplicable(ctx: CheckContext): string | undefined;
-  /** Sets of effects of which any one lets it reach a pass; `[[]]` where reading is enough. */
+  /** Returns alternative sets of permissions, any one of which is enough to reach a pass. A read-only check returns `[[]]`. */
   needs(ctx: CheckContext): readonly (readonly Effect[])[];
+  /** Returns the test cases, for example one for each node. */
   cells(ctx: CheckContext): readonly TestCase[];
-  /** Judges a test case: `const observation = yield* observe(probe)`. Equal probes of all test cases are sent once. */
+  /** Evaluates a test case: `const observation = yield* observe(probe)`. Probes with the same key are sent once for all test cases. */
   judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult<K>>;
-  /** The most that a test case can send. */
+  /** Returns an upper bound of what the test case sends. */
   worstCase(testCase: TestCase, ctx: CheckContext): Cost;
   /** The upper bound in parts, for a check whose test cases share some requests. A plan uses it in place of `worstCase`. */
   worstCaseParts?(testCase: TestCase, ctx: CheckContext): readonly CostPart[];
-  /** Test cases that give the same name want the same requests: all of them together cost what one of them says. Undefined: it shares with none. */
+  /** Returns a group name for test cases that send the same requests, so that a plan counts the group once. Undefined means no group. */
   sharesCost?(testCase: TestCase): string | undefined;
-  /** Another check whose requests it asks, test case by test case: where both run it costs nothing more. */
+  /** The id of another check whose test cases send the same requests. If both run, this check costs nothing extra. */
   readonly asksAs?: string;
-  /** Each test case is a chat over one route by one identity, on one node or through the balancer. A small budget leaves some of them out. */
+  /** Set if each test case is one chat for a route, an identity and a node or the balancer. A small budget skips some of these cases. */
   readonly isChatOfEach?: true;
 }
 
-/** Gives a check its type, otherwise the identity. `K` are its own codes and data. */
+/** Returns the check unchanged and gives it its type. `K` declares the codes and data of its results. */
 export const defineCheck = <K extends ResultKind = ResultKind>(check: Check<K>): Check<K> => check;

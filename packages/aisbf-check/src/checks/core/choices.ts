@@ -1,10 +1,10 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { probedNodes } from './nodes.js';
 
-/** Whether the cluster file says that no node checks tokens. */
+/** True if the cluster file declares `authentication: false`, which means that no node checks tokens. */
 export const isAuthenticationOff = ({ authentication }: Cluster): boolean => authentication === false;
 
-/** Why a check that needs tokens or users does not apply to such a cluster. */
+/** The reason why a check that needs tokens or users does not apply to a cluster without authentication. */
 export const AUTHENTICATION_OFF = 'authentication is off, as the cluster file declares';
 
 export const isResponseCacheInMysql = ({ mysql }: Cluster): boolean => mysql?.responseCache === true;

@@ -1,7 +1,9 @@
 import type { Cost, CostPart } from './check.js';
 
+/** Returns the cost of requests that are not chats. Parts with the same `sharedAs` name are counted once. */
 export const reads = (requests: number, sharedAs?: string): CostPart => ({ requests, completions: 0, sharedAs });
 
+/** Returns the cost of chats, each of which is a request and a completion. */
 export const chats = (completions: number, sharedAs?: string): CostPart => ({ requests: completions, completions, sharedAs });
 
 export const sumOfCosts = (costs: readonly Cost[]): Cost => ({

@@ -36,24 +36,24 @@ test.each(Object.entries(DECLARATIONS))('the example line of %s can be copied in
   expect(Object.keys(Object(line))).toEqual([key.split(/[.[]/)[0]]);
 });
 
-/** Nodes, and nobody who asks them anything. */
+/** A cluster with nodes but without identities. */
 const bare: Cluster = (() => {
   const { entry: _1, dashboards: _2, mysql: _3, redis: _4, rateLimit: _5, ...rest } = baseCluster;
   return { ...rest, identities: [], neighbours: [], routes: [] };
 })();
 
-describe('a check without its subject', () => {
+describe('a check that lacks a setting', () => {
   const ctx = { ...context(), cluster: bare };
-  /** Nothing to write helps where every address is plain http. */
+  /** No added line would help a cluster whose URLs are all plain HTTP. */
   const missing = allChecks.filter((check) => check.id !== 'tls' && check.notApplicable(ctx) !== undefined);
 
-  it('is found by a file of nodes alone', () => {
+  it('occurs with a cluster file that has only nodes', () => {
     expect(missing.map(({ id }) => id)).toEqual(
       expect.arrayContaining(['latency', 'cost', 'consistency', 'same-user-config', 'streaming', 'isolation', 'shared-database']),
     );
   });
 
-  it.each(missing.map(({ id }) => id))('%s names the line to write', (id) => {
+  it.each(missing.map(({ id }) => id))('%s names the line to add', (id) => {
     const why = checkById(id)?.notApplicable(ctx) ?? '';
     expect(Object.values(DECLARATIONS).some(({ example }) => why.includes(`; add ${example}`))).toBe(true);
   });
@@ -68,13 +68,13 @@ describe('a check without its subject', () => {
   ])('%s: %s', (id, line) => expect(checkById(id)?.notApplicable(ctx)).toContain(line));
 });
 
-/** The healthy lab, of which the cluster file does not name the database. */
+/** The healthy lab, with a cluster file that does not declare the database. */
 function withoutMysql(): RunRecord {
   const { mysql: _, ...cluster } = healthy().started.cluster;
   return { ...healthy(), started: { ...healthy().started, cluster } };
 }
 
-test('what is compared with rows names MySQL where none is declared', () => {
+test('a comparison with database rows asks for MySQL if none is declared', () => {
   const item = { id: 'users', request: 'GET /version', as: 'ops', expect: 'rows' as const, sql: 'SELECT 1' };
   const { results } = rerun({ record: withoutMysql(), checks: [consistency], cluster: { consistency: [item] } });
   expect(results.get('consistency/aisbf-1/-/-/-/users')).toMatchObject({
@@ -88,34 +88,34 @@ describe('shared-database', () => {
   const without = (allow: Cluster['allow'], more: Partial<Cluster> = {}) =>
     context({ mysql: { url: ops.token }, routes: [], allow, ...more });
 
-  it('requires what can be judged where nothing declared proves more than reading: its schema', () => {
+  it('requires only its schema test if nothing is declared that could prove more', () => {
     expect(sharedDatabase.needs(without([]))).toEqual([[]]);
     expect(canPass(sharedDatabase, without([]))).toBe(true);
   });
 
-  it('needs an allowance where one would help', () => {
+  it('needs a permission if one would help', () => {
     expect(sharedDatabase.needs(context())).toEqual([['mutates'], ['spends']]);
     expect(canPass(sharedDatabase, context({ allow: [] }))).toBe(false);
   });
 
-  it('without any user names one to declare, also where rows may be written', () => {
+  it('says to declare a user if there is none, even if writes are allowed', () => {
     const { results } = rerun({ checks: [sharedDatabase], cluster: { identities: [ops], routes: [] } });
     expect(results.get('shared-database/aisbf-1/-/-/-/-')).toMatchObject({ status: 'not-evaluated', data: { declare: 'identities' } });
     expect(results.get('shared-database/-/-/-/-/schema')?.status).toBe('pass');
   });
 });
 
-describe('the worst of verdicts', () => {
+describe('the worst result', () => {
   const budget = notEvaluated('withheld', 'the budget is used up', [], { because: 'budget' });
   const lacking = undeclared('mysql', 'no MySQL is declared');
 
-  it('is not the one that only lacks a declaration, whatever the order', () => {
+  it('is never the one that only lacks a setting, in any order', () => {
     expect(worst([lacking, budget])).toBe(budget);
     expect(worst([budget, lacking])).toBe(budget);
     expect(worst([lacking])).toBe(lacking);
   });
 
-  it('so a budget is told where a second writer only lacks the database', () => {
+  it('reports the exhausted budget if a second writer only lacks the database', () => {
     const routes = healthy().started.cluster.routes.filter(({ id }) => id === 'direct-alpha' || id === 'alice-own');
     const usedUp = instead(http({ node: 'aisbf-1', path: '/api/v1/providers' }), {
       kind: 'withheld',

@@ -1,18 +1,18 @@
-/** Something that a cluster file may say, and without which a check has less to go by, or nothing. */
+/** An optional setting of the cluster file that a check needs. It is used to tell the user what to add. */
 export interface Declaration {
-  /** The key, as a person would say it. */
+  /** The path of the key in the cluster file, such as `mysql.writeUrl`. */
   readonly key: string;
-  /** What it is called in a sentence: `the cluster file has no MySQL`. */
+  /** The noun for messages, such as "MySQL" in `the cluster file has no MySQL`. */
   readonly what: string;
-  /** A line to copy into the file and change. */
+  /** A line that the user can copy into the file and adapt. */
   readonly example: string;
 }
 
 const declaration = (key: string, what: string, example: string): Declaration => ({ key, what, example });
 
-const USER = '{ username: alice, token: "$' + '{ALICE_TOKEN}" }';
+const USER_EXAMPLE = '{ username: alice, token: "$' + '{ALICE_TOKEN}" }';
 
-/** Every declaration that a check may miss. */
+/** Every setting that a check may report as missing. */
 export const DECLARATIONS = {
   mysql: declaration('mysql', 'MySQL', 'mysql: { url: "$' + '{MYSQL_URL}" }'),
   writeUrl: declaration(
@@ -40,7 +40,7 @@ export const DECLARATIONS = {
   ),
   routes: declaration('routes', 'route', 'routes: ["autoselect:chat-default"]'),
   global: declaration('identities', 'global identity', 'identities: [{ id: ops, kind: global, token: "$' + '{OPS_TOKEN}" }]'),
-  user: declaration('identities', 'user identity', `identities: [${USER}]`),
+  user: declaration('identities', 'user identity', `identities: [${USER_EXAMPLE}]`),
   testUser: declaration(
     'identities[].harness',
     'dedicated test user',
@@ -92,13 +92,13 @@ export const DECLARATIONS = {
 
 export type DeclarationName = keyof typeof DECLARATIONS;
 
-const ALL: readonly Declaration[] = Object.values(DECLARATIONS);
+const ALL_DECLARATIONS: readonly Declaration[] = Object.values(DECLARATIONS);
 
-/** The first declaration of that key: what a result that lacks it says in `data.declare`. */
-export const declarationOf = (key: string): Declaration | undefined => ALL.find((one) => one.key === key);
+/** Returns the first declaration with this key. A result stores the key of a missing setting in `data.declare`. */
+export const declarationOf = (key: string): Declaration | undefined => ALL_DECLARATIONS.find((one) => one.key === key);
 
-/** The end of a sentence that says what to add. */
+/** Returns the end of a message that says what to add: `add mysql: { url: ... }`. */
 export const toDeclare = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
 
-/** Why a check has no subject here: `the cluster file has no MySQL; add mysql: { url: ... }`. */
+/** Returns the reason why a check does not apply: `the cluster file has no MySQL; add mysql: { url: ... }`. */
 export const noneDeclared = (name: DeclarationName): string => `the cluster file has no ${DECLARATIONS[name].what}; ${toDeclare(name)}`;

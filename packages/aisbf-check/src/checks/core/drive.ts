@@ -2,127 +2,129 @@ import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { canGoOn, type Judging, type Responses } from './judging.js';
 
-/** Work that has no result yet. */
-interface Waiting {
+/** A generator that has not finished, and the probes that it waits for. */
+interface WaitingTask {
   readonly work: Judging<unknown>;
   wanted: readonly ProbeRequest[];
   steps: number;
 }
 
-/** Work that always wants to know something more must not keep a run going for ever. */
+/** Stops a generator that never finishes from keeping the run alive forever. */
 const MAX_STEPS = 10_000;
-const ENDLESS = `it still waits for probes after ${MAX_STEPS} steps`;
+const STEP_LIMIT_MESSAGE = `it still waits for probes after ${MAX_STEPS} steps`;
 
 /**
- * Takes many pieces of work as far as answers let them.
+ * Runs many check generators cooperatively. Each yields the probes that it waits for, and is resumed once one of them has a response.
+ * The scheduler sends nothing: its caller sends the returned probes and calls it again.
  * @see Judging
  */
 export class Drive {
-  #waiting: Waiting[] = [];
-  /** Lists of probes that work has come to wait for since they were last given out. */
-  #fresh = new Set<readonly ProbeRequest[]>();
+  #waiting: WaitingTask[] = [];
+  /** The probe lists that were yielded since probes were last returned to the caller. */
+  #newlyAwaited = new Set<readonly ProbeRequest[]>();
 
-  /** Begins a piece of work. @throws what it throws */
+  /** Starts a generator. @throws whatever its first step throws */
   add(work: Judging<unknown>): void {
     const step = work.next();
     if (step.done === true) return;
     this.#waiting.push({ work, wanted: step.value, steps: 0 });
-    this.#fresh.add(step.value);
+    this.#newlyAwaited.add(step.value);
   }
 
   /**
-   * Lets all work go on that can.
-   * @param failed told of work that threw; it is not taken further
-   * @returns the probes that the rest waits for and that have no result, each once; none where everything has ended
+   * Resumes every generator that can continue. One that yielded an empty list is resumed only when no other waits for a probe.
+   * @param onError called for a generator that throws, which is then dropped
+   * @returns the distinct awaited probes that have no response yet; an empty list once all generators have finished
    */
-  advance(responses: Responses, failed: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
+  advance(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
     for (;;) {
-      this.#goOn(responses, failed);
-      const open = this.#openIn(new Set(this.#waiting.map(({ wanted }) => wanted)), responses);
-      if (open.length > 0) return open;
+      this.#resumeReady(responses, onError);
+      const pending = this.#pendingIn(new Set(this.#waiting.map(({ wanted }) => wanted)), responses);
+      if (pending.length > 0) return pending;
       const idle = this.#waiting.filter(({ wanted }) => wanted.length === 0);
       if (idle.length === 0) return [];
-      this.#step(idle, responses, failed);
+      this.#step(idle, responses, onError);
     }
   }
 
-  /** The same while probes are under way. Gives only those that work has come to wait for since the last call. */
-  advanceMeanwhile(responses: Responses, failed: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
-    this.#goOn(responses, failed);
-    return this.#fresh.size === 0 ? [] : this.#openIn(this.#fresh, responses);
+  /** Like `advance`, but for use while probes are in flight. Returns only the probes that were newly requested since the last call. */
+  advanceMeanwhile(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): readonly ProbeRequest[] {
+    this.#resumeReady(responses, onError);
+    return this.#newlyAwaited.size === 0 ? [] : this.#pendingIn(this.#newlyAwaited, responses);
   }
 
-  #goOn(responses: Responses, failed: (work: Judging<unknown>, error: unknown) => void): void {
-    // Work over all nodes shares its lists: each is looked at once.
-    const looked = new Map<readonly ProbeRequest[], boolean>();
-    const ready = (wanted: readonly ProbeRequest[]): boolean => {
+  #resumeReady(responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): void {
+    // Test cases that share work yield the same list object, so each list is examined only once.
+    const readiness = new Map<readonly ProbeRequest[], boolean>();
+    const isReady = (wanted: readonly ProbeRequest[]): boolean => {
       if (wanted.length === 1) return canGoOn(responses, wanted);
-      const known = looked.get(wanted) ?? canGoOn(responses, wanted);
-      looked.set(wanted, known);
+      const known = readiness.get(wanted) ?? canGoOn(responses, wanted);
+      readiness.set(wanted, known);
       return known;
     };
-    for (let moving = this.#waiting.filter(({ wanted }) => ready(wanted)); moving.length > 0; ) {
-      this.#step(moving, responses, failed);
-      const still = new Set(this.#waiting);
-      moving = moving.filter((one) => still.has(one) && ready(one.wanted));
+    for (let runnable = this.#waiting.filter(({ wanted }) => isReady(wanted)); runnable.length > 0; ) {
+      this.#step(runnable, responses, onError);
+      const unfinished = new Set(this.#waiting);
+      runnable = runnable.filter((one) => unfinished.has(one) && isReady(one.wanted));
     }
   }
 
-  /** Those of the lists that have no result, each once. */
-  #openIn(lists: ReadonlySet<readonly ProbeRequest[]>, responses: Responses): readonly ProbeRequest[] {
-    this.#fresh = new Set();
-    const open = new Map<string, ProbeRequest>();
+  /** Returns the distinct probes in these lists that have no response yet. */
+  #pendingIn(lists: ReadonlySet<readonly ProbeRequest[]>, responses: Responses): readonly ProbeRequest[] {
+    this.#newlyAwaited = new Set();
+    const pending = new Map<string, ProbeRequest>();
     for (const wanted of lists) {
-      for (const request of wanted) if (!open.has(request.key) && responses.get(request.key) === undefined) open.set(request.key, request);
+      for (const request of wanted)
+        if (!pending.has(request.key) && responses.get(request.key) === undefined) pending.set(request.key, request);
     }
-    return [...open.values()];
+    return [...pending.values()];
   }
 
-  #step(some: readonly Waiting[], responses: Responses, failed: (work: Judging<unknown>, error: unknown) => void): void {
-    const over = new Set<Waiting>();
-    for (const one of some) {
+  #step(tasks: readonly WaitingTask[], responses: Responses, onError: (work: Judging<unknown>, error: unknown) => void): void {
+    const finished = new Set<WaitingTask>();
+    for (const task of tasks) {
       try {
-        one.steps += 1;
-        if (one.steps > MAX_STEPS) throw new Error(ENDLESS);
-        const step = one.work.next(responses);
+        task.steps += 1;
+        if (task.steps > MAX_STEPS) throw new Error(STEP_LIMIT_MESSAGE);
+        const step = task.work.next(responses);
         if (step.done === true) {
-          over.add(one);
+          finished.add(task);
           continue;
         }
-        one.wanted = step.value;
-        this.#fresh.add(step.value);
+        task.wanted = step.value;
+        this.#newlyAwaited.add(step.value);
       } catch (error) {
-        over.add(one);
-        failed(one.work, error);
+        finished.add(task);
+        onError(task.work, error);
       }
     }
-    if (over.size > 0) this.#waiting = this.#waiting.filter((one) => !over.has(one));
+    if (finished.size > 0) this.#waiting = this.#waiting.filter((one) => !finished.has(one));
   }
 }
 
-/** What a piece of work came to over a record, and how many of its probes the record lacks. */
+/** The result of a replayed generator, and the number of its probes that the record lacks. */
 export interface Replayed<T> {
   readonly value: T;
   readonly missing: number;
 }
 
 /**
- * Does work over the answers of a record. Where it waits for a probe that the record lacks, it is told what `instead` says of it.
- * @throws what the work throws, and where it does not end
+ * Runs a generator against stored responses, without sending anything. `substitute` supplies the observation for a probe that is missing.
+ * @throws if the generator throws or does not finish
  */
-export function replay<T>(work: Judging<T>, responses: Responses, instead: (request: ProbeRequest) => Observation): Replayed<T> {
-  const lacking = new Map<string, Observation>();
-  const filled: Responses = {
-    get: (key) => responses.get(key) ?? lacking.get(key),
+export function replay<T>(work: Judging<T>, responses: Responses, substitute: (request: ProbeRequest) => Observation): Replayed<T> {
+  const substitutes = new Map<string, Observation>();
+  const withSubstitutes: Responses = {
+    get: (key) => responses.get(key) ?? substitutes.get(key),
     all: () => responses.all(),
-    lacks: (key) => lacking.has(key),
+    lacks: (key) => substitutes.has(key),
   };
   let step = work.next();
   for (let steps = 0; steps < MAX_STEPS; steps++) {
-    if (step.done === true) return { value: step.value, missing: lacking.size };
+    if (step.done === true) return { value: step.value, missing: substitutes.size };
     const wanted = step.value;
-    if (!canGoOn(filled, wanted)) for (const request of wanted) lacking.set(request.key, instead(request));
-    step = work.next(filled);
+    if (!canGoOn(withSubstitutes, wanted)) for (const request of wanted) substitutes.set(request.key, substitute(request));
+    step = work.next(withSubstitutes);
   }
-  throw new Error(ENDLESS);
+  throw new Error(STEP_LIMIT_MESSAGE);
 }

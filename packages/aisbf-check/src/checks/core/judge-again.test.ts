@@ -38,7 +38,7 @@ const outcomeOf = (question: ProbeRequest): Observation => ({
 
 const request = getRequest(ctx, { to: toNode('n1'), bearer: asNobody, path: '/page' });
 
-test('each time has requests of its own, which the check knows by their plain names', () => {
+test('sends new requests for each repetition, which the check sees under their original keys', () => {
   const sent: ProbeRequest[] = [];
   const seen: string[] = [];
   const check = checkThat(function* () {
@@ -58,7 +58,7 @@ test('each time has requests of its own, which the check knows by their plain na
   expect(isRepeat(request.key)).toBe(false);
 });
 
-test('neither a series of requests is repeated, nor a login, nor what changes rows', () => {
+test('does not repeat a multi-step probe, a login or a write', () => {
   const series: ProbeRequest = {
     kind: 'bracket',
     key: 'series',

@@ -6,60 +6,60 @@ import type { Check, CheckContext } from './check.js';
 import { judgeCase } from './judge-case.js';
 import type { Judging, Responses } from './judging.js';
 
-const markOf = (nth: number): string => ` again-${nth}`;
-const MARK = / again-\d+$/;
+const repeatSuffix = (nth: number): string => ` again-${nth}`;
+const REPEAT_SUFFIX = / again-\d+$/;
 
-/** Whether a request repeats another one. */
-export const isRepeat = (key: string): boolean => MARK.test(key);
+/** True if this probe key belongs to a repetition of a test case. */
+export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 
-/** What a check may know when it judges for the nth time: its prompts and names are others, so no node has an old answer for them. */
+/** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
 export const contextAgain = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
 
-/** Reading and chats may be repeated. A login may not, though it counts as reading: a node locks an account out after ten that fail. */
+/** Reads and chats may be repeated. A login counts as a read but may not: a node locks an account after 10 failed attempts. */
 const isRepeatable = (request: ProbeRequest): boolean =>
   request.kind === 'http'
     ? request.form === undefined && (request.effect === 'read' || request.chat !== undefined)
     : request.effect === 'read';
 
-/** The same request as one of its own. Undefined: it must not be repeated, or is a series of requests. */
-function renamed(request: ProbeRequest, mark: string): ProbeRequest | undefined {
+/** Appends a suffix to the request's key, so that it is sent anew. Returns undefined for a multi-step or unrepeatable request. */
+function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | undefined {
   if (request.kind === 'bracket' || request.kind === 'convergence' || !isRepeatable(request)) return undefined;
-  const key = `${request.key}${mark}`;
+  const key = `${request.key}${suffix}`;
   if (request.kind !== 'http' || request.chat?.again === undefined) return { ...request, key };
   const { again, ...chat } = request.chat;
-  return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${mark}` } } };
+  return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${suffix}` } } };
 }
 
-/** What came of the requests with that mark, under their names without it. */
-function withMark(responses: Responses, mark: string): Responses {
-  const bare = (observation: Observation): Observation => {
+/** Returns a view of the responses whose keys have the suffix, under their original keys. The check does not notice the repetition. */
+function responsesWithSuffix(responses: Responses, suffix: string): Responses {
+  const withoutSuffix = (observation: Observation): Observation => {
     const { question } = observation;
-    return { ...observation, question: { ...question, key: question.key.slice(0, -mark.length) } };
+    return { ...observation, question: { ...question, key: question.key.slice(0, -suffix.length) } };
   };
   return {
     get: (key) => {
-      const observation = responses.get(`${key}${mark}`);
-      return observation === undefined ? undefined : bare(observation);
+      const observation = responses.get(`${key}${suffix}`);
+      return observation === undefined ? undefined : withoutSuffix(observation);
     },
-    all: () => [...responses.all()].filter(({ question }) => question.key.endsWith(mark)).map(bare),
-    lacks: (key) => responses.lacks?.(`${key}${mark}`) === true,
+    all: () => [...responses.all()].filter(({ question }) => question.key.endsWith(suffix)).map(withoutSuffix),
+    lacks: (key) => responses.lacks?.(`${key}${suffix}`) === true,
   };
 }
 
 /**
- * Judges a test case for the nth time, with requests of its own.
+ * Repeats a test case with new requests.
  *
- * @param ctx of {@link contextAgain}, one for all test cases of that time: work that they share is shared again
- * @returns undefined where the test case cannot be repeated
+ * @param ctx the result of {@link contextAgain}; pass the same object to all test cases of a repetition, so that they still share work
+ * @returns undefined if the test case cannot be repeated
  */
 export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
-  const mark = markOf(nth);
+  const suffix = repeatSuffix(nth);
   const work = judgeCase(check, testCase, ctx);
   for (let step = work.next(); ; ) {
     if (step.done === true) return step.value;
-    const wanted = step.value.flatMap((request) => renamed(request, mark) ?? []);
+    const wanted = step.value.flatMap((request) => withKeySuffix(request, suffix) ?? []);
     if (wanted.length < step.value.length) return undefined;
     const responses: Responses = yield wanted;
-    step = work.next(withMark(responses, mark));
+    step = work.next(responsesWithSuffix(responses, suffix));
   }
 }

@@ -5,28 +5,28 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import { asAskedToday } from './as-asked-today.js';
 
-/** What came of the probes of a run so far. */
+/** The outcomes of the probes that the run has sent so far. */
 export interface Responses {
-  /** By the probe's key. */
+  /** Returns the observation for a probe key, or undefined if there is none yet. */
   get(key: string): Observation | undefined;
   all(): Iterable<Observation>;
-  /** Of a record: whether it lacks the probe, so that what is given for it was made up. Left out: it lacks none. */
+  /** Present when a record is replayed. True if the record lacks the probe, so that `get` returns a placeholder. */
   lacks?(key: string): boolean;
 }
 
 /**
- * Work that needs probes. It yields those that it waits for, and goes on when at least one of them has a result; an empty list waits until no
- * other work waits for a probe. It reads nothing of the world but what it is given back, so the runner drives it while it probes, and `judge`
- * replays it over a record.
+ * A generator that evaluates something with the help of probes. It yields the probes that it waits for, and is resumed when at least one of
+ * them has an outcome. Yielding an empty list waits until no other generator waits for a probe. It does no I/O itself, so the same code runs
+ * against a live cluster and, in the `judge` command, against a stored record.
  */
 export type Judging<T> = Generator<readonly ProbeRequest[], T, Responses>;
 
-/** Thrown by {@link end}. No Error, for nothing is wrong. */
+/** Thrown by {@link end}. It does not extend Error, because an early exit is normal control flow. */
 export class Ended {
   constructor(readonly verdict: ProbeResult) {}
 }
 
-/** Ends the test case here, with this result. Whoever can go on without the value calls {@link attempt}. */
+/** Ends the test case immediately with this result. A caller that wants to continue wraps the call in {@link attempt}. */
 export function end(result: ProbeResult): never {
   throw new Ended(result);
 }
@@ -34,7 +34,7 @@ export function end(result: ProbeResult): never {
 /** A value, or the result with which the test case would have ended. */
 export type Attempt<T> = { readonly kind: 'value'; readonly value: T } | { readonly kind: 'ended'; readonly verdict: ProbeResult };
 
-/** Does work that may end the test case, and tells what came of it instead. */
+/** Runs a generator and catches its {@link end}. Returns either its value or the result that it ended with. */
 export function* attempt<T>(work: Judging<T>): Judging<Attempt<T>> {
   try {
     return { kind: 'value', value: yield* work };
@@ -44,13 +44,13 @@ export function* attempt<T>(work: Judging<T>): Judging<Attempt<T>> {
   }
 }
 
-/** Does work that gives a result, and gives the one with which it ended the test case as its own. */
+/** Runs a generator and returns its value, or the result that it passed to {@link end}. */
 export function* resultOf<T>(work: Judging<T>): Judging<T | ProbeResult> {
   const outcome = yield* attempt(work);
   return outcome.kind === 'value' ? outcome.value : outcome.verdict;
 }
 
-/** Sends a probe, and waits for what comes of it. */
+/** Sends a probe and waits for its outcome. */
 export function* observe(request: ProbeRequest): Judging<Observation> {
   const wanted = [request];
   for (;;) {
@@ -60,12 +60,12 @@ export function* observe(request: ProbeRequest): Judging<Observation> {
   }
 }
 
-/** Sends probes at the same time, and waits for all of them. Their order is kept. */
+/** Sends probes concurrently and waits for all of them. The observations are in the order of the requests. */
 export function* observeAll(requests: readonly ProbeRequest[]): Judging<readonly Observation[]> {
   const found = new Map<string, Observation>();
-  for (let open = requests; open.length > 0; open = open.filter(({ key }) => !found.has(key))) {
-    const responses: Responses = yield open;
-    for (const request of open) {
+  for (let pending = requests; pending.length > 0; pending = pending.filter(({ key }) => !found.has(key))) {
+    const responses: Responses = yield pending;
+    for (const request of pending) {
       const observation = responses.get(request.key);
       if (observation !== undefined) found.set(request.key, asAskedToday(request, observation));
     }
@@ -82,29 +82,27 @@ export const generalEvidenceIn = oncePer(
   }),
 );
 
-/** Waits until no other work waits for a probe, and gives all that came of the run by then: for what is judged over everybody's probes. */
+/** Waits until no other test case waits for a probe, then returns all responses so far. Use it to evaluate the traffic of all checks. */
 export function* afterAll(): Judging<Responses> {
   return generalEvidenceIn(yield []);
 }
 
-/** Whether work that waits for these can go on. */
+/** True if at least one of the awaited probes has an outcome. */
 export const canGoOn = (responses: Responses, wanted: readonly ProbeRequest[]): boolean =>
   wanted.some(({ key }) => responses.get(key) !== undefined);
 
-/**
- * Does several things side by side: their probes are sent together, and each goes on by itself. Ends with the first that ends the test case.
- */
+/** Runs generators concurrently, like `Promise.all`. If one of them calls {@link end}, the test case ends with that result. */
 export function* together<T>(works: Iterable<Judging<T>>): Judging<readonly T[]> {
   const parts = [...works].map((work) => ({ work, step: work.next() }));
   for (;;) {
     const wanted = parts.flatMap(({ step }) => (step.done === true ? [] : [step.value]));
     if (wanted.length === 0) return parts.flatMap(({ step }) => (step.done === true ? [step.value] : []));
-    const open = wanted.flat();
-    const responses: Responses = yield open;
+    const pending = wanted.flat();
+    const responses: Responses = yield pending;
     for (const part of parts) {
-      while (part.step.done !== true && (open.length === 0 || canGoOn(responses, part.step.value))) {
+      while (part.step.done !== true && (pending.length === 0 || canGoOn(responses, part.step.value))) {
         part.step = part.work.next(responses);
-        if (open.length === 0) break;
+        if (pending.length === 0) break;
       }
     }
   }

@@ -4,14 +4,14 @@ import { oncePer } from '../../model/once.js';
 import type { Destination } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 
-/** The nodes that have test cases: those not declared to be draining. */
+/** Returns the nodes that get test cases: all that are not declared as drained. */
 export const probedNodes = oncePer((cluster: Cluster): readonly ClusterNode[] => cluster.nodes.filter((node) => node.drain === undefined));
 
 export const globalIdentities = oncePer((cluster: Cluster): readonly Identity[] =>
   cluster.identities.filter((identity) => identity.kind === 'global'),
 );
 
-/** User identities with a name, the harness's own first, then plain users, then administrators. */
+/** Returns the user identities that have a username: the dedicated test user (`harness`) first, then plain users, then administrators. */
 export function userIdentities(cluster: Cluster): readonly Identity[] {
   const rank = (identity: Identity): number => (identity.harness ? 0 : identity.role === 'admin' ? 2 : 1);
   return cluster.identities
@@ -25,13 +25,13 @@ export const completingRoutes = ({ routes }: Cluster): readonly Route[] => route
 /** The dedicated test user, if the cluster file declares one. */
 export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
 
-/** The users whose rows a check may write: the dedicated test user, or nobody. */
+/** Returns the users whose rows a check may write: only the dedicated test user, except when an old record is re-evaluated. */
 export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly Identity[] =>
   userIdentities(cluster).filter(({ harness }) => harness === true || legacyWrites === true);
 
 export const identityOf = (cluster: Cluster, id: string): Identity | undefined => cluster.identities.find((identity) => identity.id === id);
 
-/** Whether a person allowed the effect; reading always is. */
+/** True if the user has permitted this side effect. Reading is always permitted. */
 export const allowed = (ctx: CheckContext, effect: Effect): boolean => effect === 'read' || ctx.cluster.allow.includes(effect);
 
 /** Returns the nodes of this cluster that a request to this destination may reach. */

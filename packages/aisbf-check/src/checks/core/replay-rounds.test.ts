@@ -32,7 +32,7 @@ function* sends(...keys: readonly string[]): Judging<string> {
   return keys.join(' ');
 }
 
-/** Looks at what everybody sent, then has a closer look of its own. */
+/** Waits for the probes of all other generators, then sends a follow-up probe. */
 function* looksCloser(): Judging<string> {
   const before = keysOf((yield* afterAll()).all());
   yield* observe(requestOf('closer'));
@@ -42,7 +42,7 @@ function* looksCloser(): Judging<string> {
 const record = [inRound(1, 'a'), inRound(1, 'b'), inRound(2, 'c'), inRound(3, 'closer')];
 
 describe('replaying the rounds of a record', () => {
-  it('shows no work what was sent because of it', () => {
+  it('does not show a generator the probes that were sent because of its result', () => {
     expect(replayRounds([looksCloser(), sends('a', 'c'), sends('b')], record)).toEqual([
       { kind: 'value', value: 'a b c', missing: 0 },
       { kind: 'value', value: 'a c', missing: 0 },
@@ -50,14 +50,14 @@ describe('replaying the rounds of a record', () => {
     ]);
   });
 
-  it('counts the probes that the record lacks, for the work that wanted them', () => {
+  it('counts missing probes for the generator that requested them', () => {
     expect(replayRounds([sends('a', 'unheard of'), sends('b')], record)).toEqual([
       { kind: 'value', value: 'a unheard of', missing: 1 },
       { kind: 'value', value: 'b', missing: 0 },
     ]);
   });
 
-  it('goes on without work that throws, whenever it does', () => {
+  it('continues without a generator that throws, at any step', () => {
     function* throws(first: readonly string[]): Judging<string> {
       yield* sends(...first);
       throw new Error('no such column');

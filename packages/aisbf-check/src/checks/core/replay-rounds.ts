@@ -4,26 +4,26 @@ import { Drive } from './drive.js';
 import type { Judging, Responses } from './judging.js';
 import { notSent } from './not-sent.js';
 
-/** What a piece of work came to over a record. */
+/** The outcome of replaying one generator against a stored record. */
 export type Replayed<T> =
-  /** `missing`: so many of its probes does the record lack. */
+  /** `missing` is the number of its probes that the record lacks. */
   { readonly kind: 'value'; readonly value: T; readonly missing: number } | { readonly kind: 'threw'; readonly error: unknown };
 
-/** Responses of a record, as far as the run had them at a time. */
-class KnownByThen implements Responses {
+/** The responses of a record that the original run had received up to the round being replayed. */
+class ResponsesSoFar implements Responses {
   readonly #byKey = new Map<string, Observation>();
-  readonly #lacking = new Map<string, Observation>();
+  readonly #placeholders = new Map<string, Observation>();
 
   add(observation: Observation): void {
     this.#byKey.set(observation.question.key, observation);
   }
 
   addLacking(request: ProbeRequest): void {
-    this.#lacking.set(request.key, notSent(request));
+    this.#placeholders.set(request.key, notSent(request));
   }
 
   get(key: string): Observation | undefined {
-    return this.#byKey.get(key) ?? this.#lacking.get(key);
+    return this.#byKey.get(key) ?? this.#placeholders.get(key);
   }
 
   all(): Iterable<Observation> {
@@ -31,12 +31,12 @@ class KnownByThen implements Responses {
   }
 
   lacks(key: string): boolean {
-    return this.#lacking.has(key) && !this.#byKey.has(key);
+    return this.#placeholders.has(key) && !this.#byKey.has(key);
   }
 }
 
-/** Does the work, and tells what came of it and which probes were missing. */
-function* told<T>(work: Judging<T>, tell: (replayed: Replayed<T>) => void): Judging<void> {
+/** Runs the generator, and passes its value and the number of its missing probes to `onDone`. */
+function* countingMissingProbes<T>(work: Judging<T>, onDone: (replayed: Replayed<T>) => void): Judging<void> {
   const missing = new Set<string>();
   let step = work.next();
   while (step.done !== true) {
@@ -45,7 +45,7 @@ function* told<T>(work: Judging<T>, tell: (replayed: Replayed<T>) => void): Judg
     for (const { key, isOptional } of wanted) if (!isOptional && responses.lacks?.(key) === true) missing.add(key);
     step = work.next(responses);
   }
-  tell({ kind: 'value', value: step.value, missing: missing.size });
+  onDone({ kind: 'value', value: step.value, missing: missing.size });
 }
 
 /** The responses of each round of the run, first round first. */
@@ -60,40 +60,40 @@ function roundsOf(observations: readonly Observation[]): readonly (readonly Obse
 }
 
 /**
- * Does pieces of work side by side over the responses of a record, which they get as the run had them: one round after the other, and nothing that
- * was sent because of what they found. Where all of them wait for probes that the record lacks, they are told that those were not sent.
+ * Replays check generators against a stored record. They get the responses round by round, as in the original run, so none of them sees
+ * a probe that was sent as a consequence of its own result. When all of them wait for probes that the record lacks, those count as not sent.
  */
 export function replayRounds<T>(works: readonly Judging<T>[], observations: readonly Observation[]): readonly Replayed<T>[] {
   const results: Replayed<T>[] = [];
-  const drive = new Drive();
-  const places = new Map<Judging<unknown>, number>();
-  const failed = (work: Judging<unknown>, error: unknown): void => {
-    const place = places.get(work);
-    if (place !== undefined) results[place] = { kind: 'threw', error };
+  const scheduler = new Drive();
+  const indexOfWork = new Map<Judging<unknown>, number>();
+  const onError = (work: Judging<unknown>, error: unknown): void => {
+    const index = indexOfWork.get(work);
+    if (index !== undefined) results[index] = { kind: 'threw', error };
   };
-  for (const [place, work] of works.entries()) {
-    const counted = told(work, (replayed) => {
-      results[place] = replayed;
+  for (const [index, work] of works.entries()) {
+    const counted = countingMissingProbes(work, (replayed) => {
+      results[index] = replayed;
     });
-    places.set(counted, place);
+    indexOfWork.set(counted, index);
     try {
-      drive.add(counted);
+      scheduler.add(counted);
     } catch (error) {
-      failed(counted, error);
+      onError(counted, error);
     }
   }
-  const known = new KnownByThen();
+  const known = new ResponsesSoFar();
   const rounds = roundsOf(observations);
-  const toCome = new Set(observations.map(({ question }) => question.key));
-  let next = 0;
-  for (let open = drive.advance(known, failed); open.length > 0; open = drive.advance(known, failed)) {
-    if (open.some(({ key }) => toCome.has(key))) {
-      for (const observation of rounds[next] ?? []) {
+  const unreplayedKeys = new Set(observations.map(({ question }) => question.key));
+  let nextRound = 0;
+  for (let pending = scheduler.advance(known, onError); pending.length > 0; pending = scheduler.advance(known, onError)) {
+    if (pending.some(({ key }) => unreplayedKeys.has(key))) {
+      for (const observation of rounds[nextRound] ?? []) {
         known.add(observation);
-        toCome.delete(observation.question.key);
+        unreplayedKeys.delete(observation.question.key);
       }
-      next += 1;
-    } else for (const request of open) known.addLacking(request);
+      nextRound += 1;
+    } else for (const request of pending) known.addLacking(request);
   }
   return results;
 }

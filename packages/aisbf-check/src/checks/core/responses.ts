@@ -9,17 +9,17 @@ import { end, type Judging, observe } from './judging.js';
 import { unknown } from './results.js';
 import { withoutResponse } from './without-response.js';
 
-/** An HTTP response as it came, and as contracts look at it. */
+/** An HTTP response: raw (`http`), parsed (`view`), and with its request and timing (`observation`). */
 export interface Response {
   readonly http: HttpResponse;
   readonly view: ResponseView;
   readonly observation: Observation;
 }
 
-/** The exchange that a check gets. */
+/** A request together with its response and the interpretation of that response. */
 export type Answered = Responded<ProbeRequest> & Response;
 
-/** The HTTP response of an observation. Ends the test case where there is none. */
+/** Returns the HTTP response of an observation. Ends the test case if there is none. */
 export function responseOf(request: ProbeRequest, observation: Observation): Answered {
   const result = withoutResponse(request, observation.outcome);
   if (result !== undefined) end(result);
@@ -28,12 +28,12 @@ export function responseOf(request: ProbeRequest, observation: Observation): Ans
   return end(unknown('inconclusive', `${request.key} did not get an HTTP response`, [request.key], { because: 'foreign-answer' }));
 }
 
-/** Sends a probe and gives its HTTP response. Ends the test case where none came, with the result that follows from that. */
+/** Sends a probe and returns its HTTP response. If none arrives, ends the test case with a result that says why. */
 export function* answered(request: HttpRequest): Judging<Answered> {
   return responseOf(request, yield* observe(request));
 }
 
-/** Sends a GET and gives the JSON of its response. Ends the test case unless that came with status 200 and, where given, meets the schema. */
+/** Sends a GET and returns the JSON body. Ends the test case unless the status is 200 and the body matches the optional schema. */
 export function* jsonOf(_ctx: CheckContext, request: HttpRequest, schema?: Endpoint['schema']): Judging<unknown> {
   const read = judgeJson(request, yield* answered(request), schema);
   return read.kind === 'json' ? read.json : end(read.verdict);

@@ -2,77 +2,84 @@ import type { ResultData, ResultKind, ResultStatus, TestResult } from '../../mod
 import { DECLARATIONS, type DeclarationName, toDeclare } from './declare.js';
 
 type Evidence = readonly string[];
-type Nothing = Readonly<Record<never, never>>;
+type NoData = Readonly<Record<never, never>>;
 
-/** A result with exactly this code and data: it fits every check that declares them. */
-type Made<C extends string, D extends ResultData> = Omit<TestResult, 'code' | 'data'> & { readonly code: C; readonly data: D };
+/** A result typed with exactly this code and data, so that it is assignable to every check that declares them. */
+type ExactResult<C extends string, D extends ResultData> = Omit<TestResult, 'code' | 'data'> & { readonly code: C; readonly data: D };
 
-interface Make {
-  <C extends string>(code: C, reason: string, evidence?: Evidence): Made<C, Nothing>;
-  <C extends string, const D extends ResultData>(code: C, reason: string, evidence: Evidence, data: D): Made<C, D>;
+interface ResultBuilder {
+  <C extends string>(code: C, reason: string, evidence?: Evidence): ExactResult<C, NoData>;
+  <C extends string, const D extends ResultData>(code: C, reason: string, evidence: Evidence, data: D): ExactResult<C, D>;
 }
 
-const make = (status: ResultStatus): Make =>
+const builderFor = (status: ResultStatus): ResultBuilder =>
   function result(code: string, reason: string, evidence: Evidence = [], data: ResultData = {}) {
     return { status, code, reason, evidence, data };
   };
 
-export const fail = make('fail');
-/** Tried, and nothing could be told. */
-export const unknown = make('unknown');
-/** Left out: a need, a budget or a harm rule; never a pass. */
-export const notEvaluated = make('not-evaluated');
+/** Builds the result of a test case that failed. `evidence` lists the keys of the probes that show it. */
+export const fail = builderFor('fail');
+/** Builds an inconclusive result: probes were sent, but they do not decide the test case. */
+export const unknown = builderFor('unknown');
+/** Builds the result of a test case that was skipped for a missing prerequisite, the budget or a safety rule. It never counts as a pass. */
+export const notEvaluated = builderFor('not-evaluated');
 
-/** Tried, and there is nothing in this cluster that could show it: without effect, and the headline says that it is not covered. */
-export const notApplicable = make('not-applicable');
+/** Builds the result of a test case that this cluster offers no way to test. It does not affect the verdict and is reported as not covered. */
+export const notApplicable = builderFor('not-applicable');
 
-const passed = make('pass');
-export const pass = <const D extends ResultData>(reason: string, evidence: Evidence, data?: D): Made<'ok', D | Nothing> =>
+const passed = builderFor('pass');
+/** Builds the result of a test case that passed. `evidence` lists the keys of the probes that show it. */
+export const pass = <const D extends ResultData>(reason: string, evidence: Evidence, data?: D): ExactResult<'ok', D | NoData> =>
   passed('ok', reason, evidence, data ?? {});
 
-interface Missing<N> {
-  (need: N, reason: string, evidence?: Evidence): Made<'need-missing', { readonly need: string }>;
-  <const D extends ResultData>(need: N, reason: string, evidence: Evidence, data: D): Made<'need-missing', D & { readonly need: string }>;
+interface SkippedResultBuilder<N> {
+  (need: N, reason: string, evidence?: Evidence): ExactResult<'need-missing', { readonly need: string }>;
+  <const D extends ResultData>(
+    need: N,
+    reason: string,
+    evidence: Evidence,
+    data: D,
+  ): ExactResult<'need-missing', D & { readonly need: string }>;
 }
 
-/** Left out for want of something, said in words. */
-export const needMissing: Missing<string> = (need: string, reason: string, evidence: Evidence = [], data: ResultData = {}) =>
+/** Builds the result of a test case that was skipped because a prerequisite is missing. `need` names the prerequisite. */
+export const needMissing: SkippedResultBuilder<string> = (need: string, reason: string, evidence: Evidence = [], data: ResultData = {}) =>
   notEvaluated('need-missing', reason, evidence, { ...data, need });
 
 /**
- * Left out for want of something that the cluster file does not say: not held against anybody, unless the file requires the check. Says
- * what to add.
+ * Builds the result of a test case that was skipped because the cluster file lacks a setting. The reason says what to add. It does not
+ * affect the verdict unless the cluster file requires the check.
  */
-export const undeclared: Missing<DeclarationName> = (
+export const undeclared: SkippedResultBuilder<DeclarationName> = (
   name: DeclarationName,
   reason: string,
   evidence: Evidence = [],
   data: ResultData = {},
 ) => needMissing(DECLARATIONS[name].key, `${reason}; ${toDeclare(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
 
-const notAllowed = (allow: 'spends' | 'mutates') => (what: string) =>
-  notEvaluated('withheld', `${what}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });
+const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>
+  notEvaluated('withheld', `${reason}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });
 
 export const spendsNotAllowed = notAllowed('spends');
 export const mutatesNotAllowed = notAllowed('mutates');
 
-/** The same result with more data; what the result says itself wins. */
+/** Adds data to a result. Fields that the result already has take precedence. */
 export const withData = <K extends ResultKind>(base: TestResult<K>, data: Partial<K['data']>): TestResult<K> => ({
   ...base,
   data: { ...data, ...base.data },
 });
 
-const ORDER: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
+const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
-/** Whether it was left out for want of a declaration only. */
+/** True if the test case was skipped only because the cluster file lacks a setting. */
 export const isUndeclared = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 
 /**
- * The first of the worst, by fail > unknown > not-evaluated > pass. What only lacks a declaration is the mildest of what was not evaluated:
- * it is held against nobody, and must not hide a budget that is.
+ * Returns the worst result, in the order fail, unknown, not-evaluated, pass. Among equal statuses a missing setting ranks last: it does
+ * not affect the verdict, so it must not hide an exhausted budget, which does.
  */
 export function worst<K extends ResultKind>(results: readonly TestResult<K>[]): TestResult<K> | undefined {
   return results.toSorted(
-    (a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status) || Number(isUndeclared(a)) - Number(isUndeclared(b)),
+    (a, b) => WORST_FIRST.indexOf(a.status) - WORST_FIRST.indexOf(b.status) || Number(isUndeclared(a)) - Number(isUndeclared(b)),
   )[0];
 }

@@ -1,12 +1,12 @@
 const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
 
-/** How long to wait after having asked so many times: little at first, when most changes show. */
+/** Returns the pause in milliseconds after `sent` polls. It starts short, because most changes become visible quickly, and then doubles. */
 export const pauseAfter = (sent: number): number => Math.min(FIRST_PAUSE_MS * 2 ** (sent - 1), MAX_PAUSE_MS);
 
-/** How often is asked at most until that time is up, answers that take no time at all supposed. */
+/** Returns the maximum number of polls within this time, assuming that responses are instant. */
 export function mostSends(withinMs: number): number {
   let sends = 1;
-  for (let at = 0; at < withinMs; sends++) at += pauseAfter(sends);
+  for (let elapsedMs = 0; elapsedMs < withinMs; sends++) elapsedMs += pauseAfter(sends);
   return sends;
 }

@@ -3,13 +3,13 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import type { CheckContext } from './check.js';
 import { canGoOn, type Judging, type Responses } from './judging.js';
 
-/** Work that several test cases wait for: whoever has an answer for it takes it a step further. */
+/** A generator that several test cases wait for. The first of them to be resumed with a useful response advances it. */
 interface SharedWork<T> {
   readonly work: Judging<T>;
   step: IteratorResult<readonly ProbeRequest[], T>;
-  /** What it threw: told to everybody who waits for it. */
+  /** The error that the generator threw. It is rethrown in every test case that waits for it. */
   failure?: { readonly error: unknown };
-  /** Probes that it needed and the record lacks: whoever uses its result lacks them as well. */
+  /** The probes that it needed and a replayed record lacks. They count as missing for every test case that uses the result. */
   readonly lacking: ProbeRequest[];
 }
 
@@ -38,30 +38,30 @@ function* join<T>(shared: SharedWork<T>): Judging<T> {
     if (failure !== undefined) throw failure.error;
     if (step.done === true) return step.value;
     const responses: Responses = yield step.value;
-    // Somebody else may have taken it further meanwhile.
+    // Another test case may have advanced the generator in the meantime.
     if (shared.step === step && (step.value.length === 0 || canGoOn(responses, step.value))) advance(shared, responses);
   }
 }
 
 /**
- * Work that is the same for every test case which needs it, such as what all nodes say of one item: done once in a run. Without it a check over
- * all nodes takes test cases times nodes steps.
+ * Memoizes a generator function for one run, so that test cases share work such as reading an item from all nodes. Without it, the number
+ * of steps of such a check would be test cases times nodes.
  *
- * @param nameOf the name of a subject; subjects with the same name share the work
+ * @param nameOf returns the cache key of a subject; subjects with the same key share the work
  */
 export function shared<S, T>(
   nameOf: (subject: S) => string,
-  make: (ctx: CheckContext, subject: S) => Judging<T>,
+  createWork: (ctx: CheckContext, subject: S) => Judging<T>,
 ): (ctx: CheckContext, subject: S) => Judging<T> {
   const worksOf = oncePer((_ctx: CheckContext) => new Map<string, SharedWork<T>>());
   return (ctx, subject) => {
     const works = worksOf(ctx);
     const name = nameOf(subject);
-    const known = works.get(name) ?? begin(make(ctx, subject));
+    const known = works.get(name) ?? begin(createWork(ctx, subject));
     works.set(name, known);
     return join(known);
   };
 }
 
-/** The subject is told by its own name. */
+/** The `nameOf` function for subjects that are strings. */
 export const byName = (name: string): string => name;

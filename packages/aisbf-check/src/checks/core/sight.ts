@@ -12,17 +12,22 @@ const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
   return Array.isArray(list) ? list : undefined;
 };
 
-function inView(view: ResponseView, sight: Sight): boolean {
+function matchesListing(view: ResponseView, sight: Sight): boolean {
   if (sight.kind !== 'item' || view.status !== 200) return false;
   const list = listIn(view.json, sight.list);
-  return list !== undefined && list.some((one) => isObject(one) && one[sight.key] === sight.value) === sight.present;
+  if (list === undefined) return false;
+  const isPresent = list.some((item) => isObject(item) && item[sight.key] === sight.value);
+  return isPresent === sight.present;
 }
 
-/** Whether an answer shows what was looked for. What is something else altogether shows neither that a thing is there nor that it is not. */
+/**
+ * Checks a polled response against the condition (`Sight`) that the poll waits for: a rejection, rows, or an item in a list. An unrelated
+ * response, such as an error page, shows neither the presence nor the absence of an item.
+ */
 export function shows(request: Step, outcome: Outcome, sight: Sight): boolean {
   if (outcome.kind !== 'answered') return false;
   if (sight.kind === 'refusal') return readResponse(request, outcome).refusal === sight.refusal;
   const response = outcome.answer;
   if (response.kind === 'sql') return sight.kind === 'rows' && response.rows.length > 0 === sight.present;
-  return response.kind === 'http' && inView(responseView(response), sight);
+  return response.kind === 'http' && matchesListing(responseView(response), sight);
 }

@@ -1,21 +1,21 @@
 import type { TestCase } from '../../model/test-case.js';
 
-/** Who alone calls each route directly on each node, by {@link placeOf}. */
+/** Maps each node and route ({@link soleCallerKey}) to the only identity that calls it. This keeps a run within a small budget. */
 export type SoleCallers = ReadonlyMap<string, string>;
 
 export const placeOf = (node: string, route: string): string => `${node} ${route}`;
 
-interface Planned {
+interface PlannedCases {
   readonly cells: readonly TestCase[];
   readonly completionsForAll?: number;
 }
 
-/** Of a run whose budget lets only one identity call each route on each node; undefined: every identity does. */
-export function soleCallersIn({ cells, completionsForAll }: Planned): SoleCallers | undefined {
+/** Returns the sole callers of a plan that was reduced to fit the budget, or undefined if every identity calls its routes. */
+export function soleCallersIn({ cells, completionsForAll }: PlannedCases): SoleCallers | undefined {
   if (completionsForAll === undefined) return undefined;
   const direct = cells.flatMap(({ node, identity, route, entry }): [string, string][] =>
     node === undefined || identity === undefined || route === undefined || entry !== 'direct' ? [] : [[placeOf(node, route), identity]],
   );
-  // The first of a place is that of the routes' own check; a stream may have another identity.
+  // Reversed so that the first entry for a key wins. It comes from `route-matrix`, while `streaming` may use another identity.
   return new Map(direct.toReversed());
 }

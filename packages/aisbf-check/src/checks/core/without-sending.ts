@@ -4,24 +4,24 @@ import { afterAll, type Judging, type Responses } from './judging.js';
 import { notSent } from './not-sent.js';
 import { shared } from './shared.js';
 
-/** What came of everybody's probes, and a context of its own for those who only look at it: what they share must not mix with the run's. */
-interface Looking {
-  readonly answers: Responses;
+/** The responses of all checks, with a copy of the context. Shared work is cached per context and must not mix with that of the live run. */
+interface Snapshot {
+  readonly responses: Responses;
   readonly ctx: CheckContext;
 }
 
-const looking = shared(
+const sharedSnapshot = shared(
   () => '',
-  function* (ctx, _: undefined): Judging<Looking> {
-    return { answers: yield* afterAll(), ctx: { ...ctx } };
+  function* (ctx, _: undefined): Judging<Snapshot> {
+    return { responses: yield* afterAll(), ctx: { ...ctx } };
   },
 );
 
 /**
- * Does work over what others sent, once nobody waits for a probe any more. It sends nothing itself: a probe that nobody sent is one that was
- * left out. For what helps to judge, but is not worth a probe.
+ * Waits until no test case waits for a probe, then runs a generator against the responses so far. It sends nothing: a probe that no check
+ * has sent counts as skipped. Use it for information that helps but is not worth an extra request.
  */
 export function* withoutSending<T>(ctx: CheckContext, work: (ctx: CheckContext) => Judging<T>): Judging<T> {
-  const look = yield* looking(ctx, undefined);
-  return replay(work(look.ctx), look.answers, notSent).value;
+  const snapshot = yield* sharedSnapshot(ctx, undefined);
+  return replay(work(snapshot.ctx), snapshot.responses, notSent).value;
 }

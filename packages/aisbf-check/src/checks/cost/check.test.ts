@@ -3,7 +3,7 @@ import { goesRed } from '../../../testing/stored/reds.js';
 import { DIRECT, limited, limitReds } from '../../../testing/stored/route-limits.js';
 import { cost } from './check.js';
 
-/** Every completion says this of its tokens. */
+/** Sets the token usage that every completion reports. */
 const costing = (usage: object | undefined) =>
   patched(http({ chat: true }), ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), usage }) }));
 
@@ -16,7 +16,7 @@ goesRed(cost, [
     data: { tokens: 5, max: 4 },
   }),
   {
-    fault: 'a response that does not say what it cost',
+    fault: 'a response without token usage',
     cell: DIRECT,
     status: 'not-applicable',
     code: 'inconclusive',

@@ -1,6 +1,7 @@
 import { fail, notApplicable, pass } from '../core/results.js';
 import { routeLimitCheck } from '../scenarios/route-limit.js';
 
+/** Compares the token usage of each route's chat with the route's `expect.maxTokens`. */
 export const cost = routeLimitCheck({
   id: 'cost',
   title: 'every response stays within the token limit of its route',
@@ -9,7 +10,7 @@ export const cost = routeLimitCheck({
   declares: 'tokens',
   limitOf: ({ maxTokens }) => maxTokens,
   judge({ meaning: { totalTokens: tokens } }, max) {
-    // Not every provider says, and a second try would tell no more.
+    // Not every provider reports its usage, and a retry would not change that.
     if (tokens === undefined)
       return notApplicable('inconclusive', 'the provider does not report its token usage', [], { because: 'no-usage', max });
     return tokens > max

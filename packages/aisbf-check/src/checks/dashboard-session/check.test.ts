@@ -35,7 +35,7 @@ goesRed(dashboardSession, [
     }),
   ),
   {
-    fault: 'a fourth node that gave no session to be shown, with a secret of its own',
+    fault: 'a fourth node that is not an anchor has a different secret',
     record: 'healthy@3',
     cell: honoured('aisbf-4'),
     code: 'session-refused',
@@ -74,7 +74,7 @@ goesRed(dashboardSession, [
     edits: [instead(http({ node: 'aisbf-3', path: /\/stats$/ }), answered(500, 'Internal Server Error'))],
   },
   {
-    fault: 'sent on to another site',
+    fault: 'a redirect to another site',
     cell: login('aisbf-3'),
     code: 'garbage',
     edits: [instead(http({ node: 'aisbf-3', method: 'POST' }), sendsTo('https://elsewhere.example/'))],
@@ -83,7 +83,7 @@ goesRed(dashboardSession, [
 
 test('the number of requests grows with the nodes, not with their square', () => {
   const { cluster, edits } = labOf(9);
-  // An account whose password has a value: a record holds none.
+  // A record holds no passwords, so this account gets one here.
   const dashboards = (context().cluster.dashboards ?? []).slice(0, 1).map((account) => ({ ...account, id: 'dashboard' }));
   const run = rerun({ checks: [dashboardSession], cluster: { ...cluster, dashboards }, edits });
   expect(oddities(run)).toEqual([]);
@@ -92,7 +92,7 @@ test('the number of requests grows with the nodes, not with their square', () =>
   expect(JSON.stringify(run.sent)).not.toContain('value of');
 });
 
-test('without an account, or with one node, it has no subject', () => {
+test('does not apply without an account or with only one node', () => {
   const { dashboards: _, ...without } = context().cluster;
   expect(dashboardSession.notApplicable({ ...context(), cluster: without })).toMatch(/kind dashboard/);
   expect(dashboardSession.notApplicable(context({ nodes: without.nodes.slice(0, 1) }))).toMatch(/two nodes/);

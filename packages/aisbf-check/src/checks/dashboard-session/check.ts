@@ -12,6 +12,10 @@ import { judgeSticky, SESSION_CONNECTIONS } from './sticky.js';
 const CHECK = 'dashboard-session';
 const STICKY = 'sticky';
 
+/**
+ * Logs each dashboard account in on each node (part `login`), and tests that each node accepts the sessions of other nodes (`honoured`).
+ * If the cluster file declares sticky sessions, it also tests that a session stays valid through the balancer (`sticky`).
+ */
 export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   id: CHECK,
   title: 'every node accepts a dashboard login of every other node',
@@ -32,7 +36,7 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
       ...(hasStickySessions(cluster) ? accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY })) : []),
     ];
   },
-  // Whoever shows what is honoured logs in everywhere.
+  // The test cases of one account share their logins and session requests.
   sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
   worstCase: ({ part }, ctx) => ({
     requests: part === STICKY ? 1 + SESSION_CONNECTIONS : probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS),

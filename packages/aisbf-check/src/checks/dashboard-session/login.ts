@@ -9,7 +9,7 @@ import { admitted } from '../scenarios/admitted.js';
 import { closedDashboards } from '../scenarios/closed-dashboards.js';
 import type { DashboardSessionKind } from './kind.js';
 
-/** Whether an account can log in to the dashboard of a node. */
+/** Tests whether an account can log in to the dashboard of a node. */
 export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const request = loginRequest(ctx, node, account);
   const { http, view } = yield* admitted(request);
@@ -20,8 +20,8 @@ export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardA
   if (meaning === 'refused') return fail('login-failed', `${node} rejects the login of ${account.id}`, evidence, { status });
   const closed = yield* closedDashboards(ctx, account);
   if (closed !== undefined) return closed;
-  const said = `${node} returns ${status} to the login of ${account.id}`;
+  const summary = `${node} returns ${status} to the login of ${account.id}`;
   return status === 200 || status === 303
-    ? fail('garbage', `${said}, with an unexpected body`, evidence, { status })
-    : fail('unexpected-status', said, evidence, { status, expected: 303 });
+    ? fail('garbage', `${summary}, with an unexpected body`, evidence, { status })
+    : fail('unexpected-status', summary, evidence, { status, expected: 303 });
 }

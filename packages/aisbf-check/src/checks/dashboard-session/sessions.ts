@@ -9,29 +9,29 @@ import { sessionRequest } from '../probes/dashboard.js';
 import { admitted } from '../scenarios/admitted.js';
 import { openDashboards } from '../scenarios/open-dashboards.js';
 
-/** Sessions of so many nodes are shown to all: enough for a majority, and the requests grow with the nodes, not with their square. */
+/** An anchor is a node whose session is presented to all nodes. 3 are enough for a majority and keep the number of requests linear. */
 export const MAX_ANCHORS = 3;
 
-/** Whether a node accepts the session that another gave. Ends the test case where it does not tell. */
-function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, from: string): Judging<boolean> {
-  const request = sessionRequest(ctx, node, account, from);
+/** Returns whether `node` accepts the session that `issuer` created. Ends the test case if the response shows neither. */
+function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, issuer: string): Judging<boolean> {
+  const request = sessionRequest(ctx, node, account, issuer);
   const { http, view } = yield* admitted(request);
   const { status, headers } = http;
   const meaning = sessionMeaning(view, headers['location']);
   if (meaning !== 'unknown') return meaning === 'honoured';
-  const said = `${request.path} returned ${status} to a session`;
+  const summary = `${request.path} returned ${status} to a session`;
   return end(
     status === 200 || status === 303
-      ? fail('garbage', `${said} with an unexpected body`, [request.key], { status })
-      : fail('unexpected-status', said, [request.key], { status, expected: 200 }),
+      ? fail('garbage', `${summary} with an unexpected body`, [request.key], { status })
+      : fail('unexpected-status', summary, [request.key], { status, expected: 200 }),
   );
 }
 
-/** Those of the anchors whose sessions a node accepts. */
+/** Returns the anchors whose sessions the node accepts. */
 function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount, anchors: readonly string[]): Judging<readonly string[]> {
   yield* observeAll(anchors.map((from) => sessionRequest(ctx, node, account, from)));
   const accepted: string[] = [];
-  for (const from of anchors) if (yield* accepts(ctx, node, account, from)) accepted.push(from);
+  for (const issuer of anchors) if (yield* accepts(ctx, node, account, issuer)) accepted.push(issuer);
   return accepted;
 }
 
@@ -41,40 +41,40 @@ export interface Group {
   readonly nodes: readonly string[];
 }
 
-/** What every node says to the sessions of an account. */
+/** How every node responded to the sessions of one account. */
 export interface Sessions {
-  /** The nodes that gave them. */
+  /** The nodes that issued the sessions. */
   readonly anchors: readonly string[];
-  /** By node: the anchors whose sessions it accepts, or why it does not tell. */
+  /** For each node, the anchors whose sessions it accepts, or the result that explains why this is unknown. */
   readonly accepted: ReadonlyMap<string, Attempt<readonly string[]>>;
   readonly groups: readonly Group[];
 }
 
 function groupsOf(accepted: Sessions['accepted']): readonly Group[] {
   const groups = new Map<string, { readonly accepted: readonly string[]; readonly nodes: string[] }>();
-  for (const [node, one] of accepted) {
-    if (one.kind === 'ended') continue;
-    const name = JSON.stringify(one.value);
-    const group = groups.get(name) ?? { accepted: one.value, nodes: [] };
+  for (const [node, outcome] of accepted) {
+    if (outcome.kind === 'ended') continue;
+    const name = JSON.stringify(outcome.value);
+    const group = groups.get(name) ?? { accepted: outcome.value, nodes: [] };
     group.nodes.push(node);
     groups.set(name, group);
   }
   return [...groups.values()];
 }
 
-/** Logs an account in, and shows the sessions of the first nodes that accept it to all nodes. Ends the test case where none does. */
+/** Logs an account in and presents the sessions of the first nodes that accept the login to all nodes. Ends the test case if none does. */
 export const sessionsOf = shared(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Sessions> {
     const open = yield* openDashboards(ctx, account);
     if (open.value.length === 0) end(needMissing('a session', `no node accepts the login of ${account.id}`));
     const anchors = open.value.slice(0, MAX_ANCHORS);
-    const told = yield* together(
+    const outcomes = yield* together(
       probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, Attempt<readonly string[]>]> {
         return [id, yield* attempt(acceptedBy(ctx, id, account, anchors))];
       }),
     );
-    const accepted = new Map(told);
+    const accepted = new Map(outcomes);
     return { anchors, accepted, groups: groupsOf(accepted) };
   },
 );

@@ -23,15 +23,15 @@ function* trySession(request: HttpRequest): Judging<SessionMeaning> {
 }
 
 /**
- * Holds the balancer to `entry.stickySessions`: a session that began through it must stay valid on new connections. Many balancers close the
- * dashboard, and other checks report one that fails, so only a session that is sent back to the login is a failure here.
+ * Verifies `entry.stickySessions`: a session that began through the balancer must stay valid on new connections. Many balancers block the
+ * dashboard, and other checks report a failing balancer, so the only failure here is a session that is redirected to the login.
  */
 export function* judgeSticky(ctx: CheckContext, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   // Other checks evaluate the order in which their requests pass the balancer.
   yield* afterAll();
   const login = balancerLoginRequest(ctx, account);
-  const notShown = (reason: string) => notApplicable('inconclusive', reason, [login.key], { because: 'no-session-through-balancer' });
-  if (!(yield* logsIn(login))) return notShown(`${account.id} cannot log in through the balancer`);
+  const untestable = (reason: string) => notApplicable('inconclusive', reason, [login.key], { because: 'no-session-through-balancer' });
+  if (!(yield* logsIn(login))) return untestable(`${account.id} cannot log in through the balancer`);
   const requests = Array.from({ length: SESSION_CONNECTIONS }, (_, index) => balancerSessionRequest(ctx, account, index + 1));
   const meanings = yield* together(requests.map(trySession));
   const keysWith = (meaning: SessionMeaning) => requests.flatMap(({ key }, index) => (meanings[index] === meaning ? [key] : []));
@@ -40,6 +40,6 @@ export function* judgeSticky(ctx: CheckContext, account: DashboardAccount): Judg
     const reason = `${refused.length} of ${requests.length} requests with a session of ${account.id} were sent back to the login`;
     return fail('session-lost', reason, [...refused, login.key], { lost: refused.length, of: requests.length });
   }
-  if (honoured.length < requests.length) return notShown('the balancer did not serve every dashboard request');
+  if (honoured.length < requests.length) return untestable('the balancer did not serve every dashboard request');
   return pass(`a session of ${account.id} stays valid through the balancer on ${requests.length} new connections`, honoured);
 }

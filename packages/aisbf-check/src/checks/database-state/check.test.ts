@@ -32,14 +32,14 @@ const resultOf = (part: string, options: RerunOptions) => rerun(options).results
 
 goesRed(databaseState, [
   {
-    fault: 'it refuses one statement of an account for want of connections',
+    fault: 'MySQL refuses one statement at its connection limit',
     cell: '-/-/-/-/connections',
     code: 'connection-limit',
     data: { message: 'its own words', setting: 'mysql.url' },
     edits: [instead(sql(/^SELECT t\.id/), refused('store-connection-limit'))],
   },
   {
-    fault: 'it refused other clients meanwhile, and none of ours',
+    fault: 'MySQL refused only other clients during the run',
     cell: '-/-/-/-/connections',
     code: 'connection-limit',
     data: { refused: 4 },
@@ -58,9 +58,9 @@ goesRed(databaseState, [
     },
     stillGreen: ['-/-/-/-/connections'],
   },
-  { fault: 'it does not respond', record: 'mysql-down', cell: '-/-/-/-/locks', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL does not respond', record: 'mysql-down', cell: '-/-/-/-/locks', status: 'unknown', code: 'store-unreachable' },
   {
-    fault: 'it is read-only, and nobody tried to write',
+    fault: 'MySQL is read-only and no write was attempted',
     cell: '-/-/-/-/writable',
     status: 'not-evaluated',
     code: 'withheld',
@@ -70,8 +70,8 @@ goesRed(databaseState, [
   },
 ]);
 
-test('refused writes are found in what other checks send: read-only, and rows that are locked', () => {
-  // A probe whose first statement is refused comes to that refusal.
+test('detects rejected writes in the probes of other checks: a read-only server and locked rows', () => {
+  // If the first statement of a probe is rejected, that rejection is the probe's outcome.
   const writes: Where = (request) =>
     (request.kind === 'bracket' || request.kind === 'convergence') && request.setup.some(({ kind }) => kind === 'sql');
   const caseOf = (part: string, errorClass: ErrorClass) =>
@@ -89,21 +89,21 @@ test('refused writes are found in what other checks send: read-only, and rows th
 test.each([
   ['and nodes wait for it', [], { status: 'fail', code: 'slow', data: { stalls: true } }],
   ['and no node waits for it', [taking(http(), 5)], { status: 'pass' }],
-])('MySQL stalls again and again, %s', (_, edits, result) => {
+])('MySQL stalls repeatedly, %s', (_, edits, result) => {
   const checks = [databaseState, identities, revocation, nodeHealth];
   expect(resultOf('speed', { record: stored('mysql-stalls'), checks, edits })).toMatchObject(result);
 });
 
 const SPEED = sql(/^SELECT 1 AS one$/);
 
-test('responses that name no times are not slow', () => {
+test('does not count responses without timings as slow', () => {
   expect(resultOf('speed', { checks: [databaseState], edits: [instead(SPEED, rows([{ one: 1 }]))] })).toMatchObject({
     status: 'pass',
     data: { ms: 0 },
   });
 });
 
-test('a run that does not observe finds stalls by the requests that were late', () => {
+test('detects stalls from late requests in a run without an observation period', () => {
   const record = stored('mysql-stalls');
   const cluster = { limits: { ...record.started.cluster.limits, observeMs: 0 } };
   expect(resultOf('speed', { record, cluster, checks: [databaseState, identities, revocation, nodeHealth] })).toMatchObject({
@@ -112,7 +112,7 @@ test('a run that does not observe finds stalls by the requests that were late', 
   });
 });
 
-test("without the nodes' account, a locked table is found with the one that reads", () => {
+test("detects a locked table with the read account if the nodes' account is not declared", () => {
   const { url = expect.unreachable() } = healthy().started.cluster.mysql ?? {};
   const edits = [instead(sql(), rows([])), instead(sql(/\b(FROM|JOIN) users\b/), refused('store-locked'))];
   expect(resultOf('locks', { checks: [databaseState], cluster: { mysql: { url } }, edits })).toMatchObject({
@@ -121,7 +121,7 @@ test("without the nodes' account, a locked table is found with the one that read
   });
 });
 
-test('one slow connection is one moment of the server, or of this machine', () => {
+test('ignores a single slow connection', () => {
   let logins = 0;
   const firstIsSlow = instead(SPEED, ({ question }) =>
     rows([{ one: 1 }], { tookMs: 2, connectMs: question.kind === 'sql' && question.fresh === true && logins++ > 0 ? 5 : 700 }),
@@ -132,7 +132,7 @@ test('one slow connection is one moment of the server, or of this machine', () =
 
 test.each([
   ['nodes wait for it', 800, 'fail'],
-  ['nodes do not: only the way from here is long', 5, 'not-applicable'],
+  ['nodes do not wait, because only the link from this machine is slow', 5, 'not-applicable'],
 ])('slow connections, and %s', (_, headersMs, status) => {
   const needsLookUp: Where = (request) =>
     request.kind === 'http' && (request.bearer.kind === 'wrong' || (request.bearer.kind === 'identity' && request.bearer.id !== 'ops'));
@@ -154,7 +154,7 @@ test.each([
 });
 
 test.each([
-  ['took a pause longer than others', 1500, 8],
+  ['paused compared with other chats', 1500, 8],
   ['took their usual time', undefined, 0],
 ])('after the observation MySQL is still watched if chats %s', (_, ms, watches) => {
   const edits = ms === undefined ? [] : [taking(http({ node: 'aisbf-1', chat: true }), ms)];
@@ -163,7 +163,7 @@ test.each([
   expect(sent.filter((one) => one.kind === 'sql' && one.pauseMs !== undefined)).toHaveLength(watches);
 });
 
-test('a slow node is no reason for a second look at MySQL', () => {
+test('does not probe MySQL for stalls because of one slow node', () => {
   const { sent } = rerun({ record: stored('node-slow-to-connect@aisbf-1'), checks: [databaseState, identities, nodeHealth] });
   expect(sent.filter((one) => one.kind === 'http' && one.pauseMs !== undefined && !one.fresh)).toEqual([]);
 });

@@ -10,14 +10,21 @@ import { tableRequests } from './tables.js';
 import { judgeWritable } from './writable.js';
 
 const CHECK = 'database-state';
-/** Every table that the checks read. */
+/** An upper bound of the number of tables that the checks read. */
 const MAX_TABLES = 8;
 
-/** Its test cases, and the most that each can send. */
-const PARTS = { connections: 3, locks: 4 + MAX_TABLES, writable: 4, speed: MAX_READINGS + MAX_LOGINS + STALL_REQUESTS } as const;
+/** The test cases of this check, each with the maximum number of requests that it sends. */
+const MAX_REQUESTS_BY_PART = {
+  connections: 3,
+  locks: 4 + MAX_TABLES,
+  writable: 4,
+  speed: MAX_READINGS + MAX_LOGINS + STALL_REQUESTS,
+} as const;
 
-const isPart = (part: string | undefined): part is keyof typeof PARTS => part !== undefined && Object.hasOwn(PARTS, part);
+const isPart = (part: string | undefined): part is keyof typeof MAX_REQUESTS_BY_PART =>
+  part !== undefined && Object.hasOwn(MAX_REQUESTS_BY_PART, part);
 
+/** Tests the shared MySQL server itself: its connection limit, locks, whether it accepts writes, and its speed. */
 export const databaseState: Check<DatabaseStateKind> = defineCheck({
   id: CHECK,
   title: 'the shared database accepts connections, reads and writes without delay',
@@ -26,11 +33,11 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? noneDeclared('mysql') : undefined),
   needs: () => [[]],
-  cells: () => Object.keys(PARTS).map((part) => ({ check: CHECK, part })),
+  cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
   worstCase({ part }, ctx) {
-    if (part !== 'writable') return { requests: isPart(part) ? PARTS[part] : 0, completions: 0 };
+    if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
     const completions = mostUsageChats(ctx);
-    return { requests: PARTS[part] + tableRequests(ctx) + 3 * completions + Math.min(1, completions), completions };
+    return { requests: MAX_REQUESTS_BY_PART[part] + tableRequests(ctx) + 3 * completions + Math.min(1, completions), completions };
   },
   judge({ part }, ctx) {
     if (part === 'connections') return judgeConnections();

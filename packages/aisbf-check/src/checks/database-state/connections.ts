@@ -11,17 +11,18 @@ import { connectionsRequest, settingsRequest } from './requests.js';
 import { numberIn } from './variables.js';
 
 /**
- * Whether the database turned anybody away for want of connections while the run lasted: one of our accounts, or, by its own count, any client.
- * Nodes open connections all the time, so some of their requests fail then and others do not.
+ * Tests whether MySQL hit its connection limit during the run: it refused one of this tool's accounts, or its own counter of refusals rose.
+ * Nodes open connections all the time, so the limit makes their requests fail intermittently.
  */
 export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
-  const [first, limit] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
+  const [first, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
   const responses = yield* afterAll();
   const [refusal] = refusalsFor(responses, 'store-connection-limit');
   const last = yield* observe(connectionsRequest('last'));
-  const counted = (one: Observation | undefined): number | undefined => one && numberIn(one, 'connection_errors_max_connections');
-  const refused = Math.max(0, (counted(last) ?? 0) - (counted(first) ?? counted(last) ?? 0));
-  const maxConnections = limit && numberIn(limit, 'max_connections');
+  const refusalCount = (status: Observation | undefined): number | undefined =>
+    status && numberIn(status, 'connection_errors_max_connections');
+  const refused = Math.max(0, (refusalCount(last) ?? 0) - (refusalCount(first) ?? refusalCount(last) ?? 0));
+  const maxConnections = settings && numberIn(settings, 'max_connections');
   const openConnections = numberIn(last, 'threads_connected');
   const data = {
     refused,

@@ -7,7 +7,7 @@ import type { DatabaseStateKind } from './kind.js';
 import { ownErrorsIn } from './tables.js';
 import { numberIn } from './variables.js';
 
-/** How MySQL and MariaDB count work that they end before its time. */
+/** The status counters in which MySQL and MariaDB count the work that they abort. */
 const COUNTERS = [
   { code: 'connections-killed', names: ['com_kill'], what: 'KILL statements' },
   {
@@ -17,23 +17,25 @@ const COUNTERS = [
   },
 ] as const;
 
-/** More errors than this, all on one node, are that node's. */
-const MAX_ON_ONE_NODE = 3;
+/** If more errors than this all come from one node, that node is the suspect rather than MySQL. */
+const MAX_ERRORS_ON_ONE_NODE = 3;
 
-/** Whether MySQL, by its own counters, interrupted the nodes between two readings. A watchdog that fails no request is no failure. */
+/**
+ * Compares MySQL's status at the start and end of the run. Returns a failure if it restarted, or if it aborted work while nodes returned
+ * errors. A watchdog that makes no request fail is not reported.
+ */
 export function judgeInterruptions(first: Observation, last: Observation, responses: Responses): TestResult<DatabaseStateKind> | undefined {
   const evidence = [last.question.key, first.question.key];
   const uptime = numberIn(last, 'uptime');
-  // Uptime has whole seconds.
+  // Uptime is in whole seconds, so 1 is added for rounding.
   if (uptime !== undefined && 1000 * (uptime + 1) < last.atMs - first.atMs - first.durationMs)
     return fail('restarted', `at the end of the run MySQL had been up for ${uptime} s`, evidence);
   const errors = ownErrorsIn(responses);
   const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));
-  if (errors.length === 0 || (nodes.size < 2 && errors.length > MAX_ON_ONE_NODE)) return undefined;
+  if (errors.length === 0 || (nodes.size < 2 && errors.length > MAX_ERRORS_ON_ONE_NODE)) return undefined;
   for (const { code, names, what } of COUNTERS) {
-    const rise = sum(
-      names.map((name) => (numberIn(last, name) ?? 0) - (numberIn(first, name) ?? Number.POSITIVE_INFINITY)).filter((n) => n > 0),
-    );
+    const increases = names.map((name) => (numberIn(last, name) ?? 0) - (numberIn(first, name) ?? Number.POSITIVE_INFINITY));
+    const rise = sum(increases.filter((increase) => increase > 0));
     if (rise >= Math.max(2, errors.length))
       return fail(
         code,

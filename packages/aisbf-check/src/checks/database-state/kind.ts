@@ -1,6 +1,6 @@
 import type { PatternName } from '../../model/pattern-name.js';
 
-/** What `database-state` says of the shared database. */
+/** The result codes and data of the `database-state` check, which tests the shared MySQL server. */
 export interface DatabaseStateKind {
   readonly code:
     | 'connection-limit'
@@ -17,34 +17,34 @@ export interface DatabaseStateKind {
     | 'lock-released'
     | 'slow';
   readonly data: {
-    /** The database's own words. */
+    /** The error message from MySQL. */
     readonly message: string;
-    /** The key of the cluster file whose account was refused; absent: it is known by the database's own count only. */
+    /** The cluster file key of the account that was refused. It is absent if only MySQL's own counter shows the refusals. */
     readonly setting: string;
-    /** Connections that the database refused since the run began. */
+    /** The number of connections that MySQL refused since the run began. */
     readonly refused: number;
-    /** Connections that it accepts, and that were open at the end. */
+    /** The connection limit, and the number of open connections at the end of the run. */
     readonly maxConnections: number;
     readonly openConnections: number;
-    /** Tables whose readers or writers wait. */
+    /** The affected tables. */
     readonly tables: readonly string[];
     /** The only node whose chats leave no usage rows. */
     readonly faultyNode: string;
     readonly failurePattern: PatternName;
-    /** Whether readers wait as well. */
+    /** True if the lock blocks reads as well as writes. */
     readonly blocksReads: boolean;
-    /** True where the server says that it is read-only, and nobody tried to write. */
+    /** True if the server reports that it is read-only and no write was attempted. */
     readonly readOnly: boolean;
-    /**
-     * A statement that reads nothing (median), the quickest new connection, the longer of them; the quickest request to a node with a look-up,
-     * and without.
-     */
+    /** The median time of a statement that reads nothing. */
     readonly statementMs: number;
+    /** The shortest time to open a connection. */
     readonly connectMs: number;
+    /** The larger of `statementMs` and `connectMs`, or the longest stall. */
     readonly ms: number;
+    /** The fastest node response that needs a token lookup in MySQL, and the fastest that does not. */
     readonly lookUpMs: number;
     readonly otherMs: number;
-    /** It is slow at several moments only: how many of equal statements were late, and how often nodes were at the same time. */
+    /** True if MySQL is slow only at times. Then `late` out of `of` identical statements were late, and nodes were late `lateNodes` times. */
     readonly stalls: boolean;
     readonly delay: PatternName;
     readonly late: number;

@@ -9,43 +9,46 @@ import type { DatabaseStateKind } from './kind.js';
 import { refusalsFor } from './refusals.js';
 import { lookUpRequest, tableRequest } from './requests.js';
 
-const anew = (statement: SqlRequest): SqlRequest => ({ ...statement, key: `${statement.key} again`, fresh: true });
+const onNewConnection = (statement: SqlRequest): SqlRequest => ({ ...statement, key: `${statement.key} again`, fresh: true });
 
-/** Whether what waited succeeds at the end of the run: a backup holds its lock for a moment. */
+/** Repeats a blocked statement at the end of the run and returns whether it succeeds now. A backup, for example, holds its lock briefly. */
 function* isReleased(request: ProbeRequest): Judging<boolean> {
   if (request.kind !== 'sql' && (request.kind !== 'bracket' || request.setup.length === 0)) return false;
-  const again =
+  const retry =
     request.kind === 'sql'
-      ? anew(request)
+      ? onNewConnection(request)
       : bracketRequest({
           title: 'the write that waited, again',
           effect: 'mutates',
-          setup: request.setup.map(anew),
+          setup: request.setup.map(onNewConnection),
           stimuli: [],
           teardown: request.teardown,
         });
-  return (yield* observe(again)).outcome.kind === 'answered';
+  return (yield* observe(retry)).outcome.kind === 'answered';
 }
 
-/** Which tables kept any statement of the run waiting for a lock. Each is then read by itself: a statement over two tables names neither. */
+/**
+ * Reports the tables on which any statement of the run waited for a lock. Each table is then read separately, because the error of a join
+ * does not say which one is locked.
+ */
 export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
   const lookUp = yield* observe(lookUpRequest);
-  const waited = refusalsFor(yield* afterAll(), 'store-locked');
-  const [first] = waited;
+  const blocked = refusalsFor(yield* afterAll(), 'store-locked');
+  const [first] = blocked;
   if (first === undefined)
     return withoutResponse(lookUp.question, lookUp.outcome) ?? pass('no statement waited for a lock', [lookUp.question.key]);
-  const named = [...new Set(waited.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];
-  const reads = yield* observeAll(named.map(tableRequest));
-  const isLocked = (at: number): boolean => {
-    const outcome = reads[at]?.outcome;
+  const candidateTables = [...new Set(blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];
+  const reads = yield* observeAll(candidateTables.map(tableRequest));
+  const isLocked = (index: number): boolean => {
+    const outcome = reads[index]?.outcome;
     return outcome?.kind === 'unanswered' && outcome.class === 'store-locked';
   };
-  const closed = named.filter((_, at) => isLocked(at));
-  const blocksReads = closed.length > 0;
-  // Rows that are locked keep writers waiting only: the first table of such a statement is the one that it changes.
-  const changed = waited.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql).slice(0, 1)));
-  const tables = blocksReads ? closed : [...new Set(changed)];
-  if (yield* isReleased((waited.find(({ statements }) => statements.length > 0) ?? first).request))
+  const unreadableTables = candidateTables.filter((_, index) => isLocked(index));
+  const blocksReads = unreadableTables.length > 0;
+  // Row locks block only writers. The first table in such a statement is the one that it changes.
+  const writtenTables = blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql).slice(0, 1)));
+  const tables = blocksReads ? unreadableTables : [...new Set(writtenTables)];
+  if (yield* isReleased((blocked.find(({ statements }) => statements.length > 0) ?? first).request))
     return fail(
       'lock-released',
       `a statement on ${tables.join(', ')} waited for a lock, and succeeded at the end of the run`,

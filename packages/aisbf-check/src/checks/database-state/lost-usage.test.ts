@@ -8,7 +8,7 @@ import { rowsBefore } from '../scenarios/usage-probe.js';
 const record = stored('node-writes-fail');
 const counted = record.observations.filter(({ question }) => question.key.includes('around a chat') && question.isOptional);
 
-/** The result where the count that follows the counted chats finds so many rows more than were there before them. */
+/** Returns the result if the final count finds this many more rows than existed before the counted chats. */
 function resultWith(added: number) {
   const n = Math.min(...counted.flatMap(({ outcome }) => rowsBefore(outcome) ?? [])) + added;
   const last = instead((request) => request.kind === 'sql' && request.pauseMs === 5000, {
@@ -20,10 +20,10 @@ function resultWith(added: number) {
   return results.get('database-state/-/-/-/-/writable');
 }
 
-test('rows that stay away are lost', () => {
+test('reports rows that never appear as lost', () => {
   expect(resultWith(counted.length - 3)).toMatchObject({ status: 'fail', code: 'usage-lost', data: { faultyNode: 'aisbf-2' } });
 });
 
-test('rows that only come late accuse no node', () => {
+test('does not suspect a node if the rows only appear late', () => {
   expect(resultWith(counted.length)).toMatchObject({ status: 'pass' });
 });

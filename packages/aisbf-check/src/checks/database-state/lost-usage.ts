@@ -10,57 +10,60 @@ import { risenBy, rowsBefore, usageProbe } from '../scenarios/usage-probe.js';
 import { completionRoute, countedRoute, usageCount } from '../scenarios/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 
-/** A MySQL that loses some rows takes all of one node and none of the others in about one run of a hundred. */
-const TIMES = 3;
-/** The chats go one after the other. */
+/** With 3 rounds, random row loss looks like a single node's fault in about 1% of runs. */
+const ROUNDS = 3;
+/** The chats are sent sequentially, so larger clusters are skipped. */
 const MAX_NODES = 8;
-/** Other rows of this run were there at once. */
-const WITHIN_MS = 1000;
-/** As long as a node may take to show a change. */
-const LAG_MS = 5000;
+/** A short wait is enough, because the other usage rows of this run appeared immediately. */
+const ROW_WAIT_MS = 1000;
+/** This allows for replication lag as long as the time that a node may take to show a change. */
+const REPLICA_LAG_MS = 5000;
 
-function nodesOf(ctx: CheckContext) {
+function nodesToCount(ctx: CheckContext) {
   const nodes = probedNodes(ctx.cluster);
   return mayRepeat(ctx) && countedRoute(ctx) !== undefined && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
 }
 
-/** The most chats that it takes, each between two counts. */
-export const mostUsageChats = (ctx: CheckContext): number => TIMES * nodesOf(ctx).length;
+/** Returns the maximum number of chats. The usage rows are counted before and after each one. */
+export const mostUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToCount(ctx).length;
 
-interface Counted {
+interface ChatCount {
   readonly node: string;
   readonly key: string;
   readonly isLost: boolean;
   readonly rowsBefore: number | undefined;
 }
 
-function* countedChats(ctx: CheckContext): Judging<readonly Counted[]> {
-  const counted: Counted[] = [];
-  for (let time = 1; time <= TIMES; time += 1) {
-    for (const { id: node } of nodesOf(ctx)) {
-      const probe = usageProbe(ctx, node, { nth: `usage of ${time}`, withinMs: WITHIN_MS });
+function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
+  const counted: ChatCount[] = [];
+  for (let round = 1; round <= ROUNDS; round += 1) {
+    for (const { id: node } of nodesToCount(ctx)) {
+      const probe = usageProbe(ctx, node, { nth: `usage of ${round}`, withinMs: ROW_WAIT_MS });
       if (probe === undefined) return [];
       const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
-      const risen = risenBy(outcome);
-      if (risen === undefined || (yield* chatResult(ctx, probe.chat)).status !== 'pass') return [];
-      counted.push({ node, key: probe.bracket.key, isLost: risen === 0, rowsBefore: rowsBefore(outcome) });
+      const newRows = risenBy(outcome);
+      if (newRows === undefined || (yield* chatResult(ctx, probe.chat)).status !== 'pass') return [];
+      counted.push({ node, key: probe.bracket.key, isLost: newRows === 0, rowsBefore: rowsBefore(outcome) });
     }
     if (!counted.some(({ isLost }) => isLost)) break;
   }
   return counted;
 }
 
-/** Whether all rows are there a while later: the address that is read lags behind the one that nodes write to. */
-function* cameLate(ctx: CheckContext, counted: readonly Counted[]): Judging<boolean> {
-  const [way, before] = [completionRoute(ctx), counted[0]?.rowsBefore];
-  if (way === undefined || before === undefined) return false;
-  const { outcome } = yield* observe({ ...usageCount(way, 'after lost ones'), pauseMs: LAG_MS, isOptional: true });
+/** True if all rows appear after a while, which means that this tool reads from a lagging replica. */
+function* cameLate(ctx: CheckContext, counted: readonly ChatCount[]): Judging<boolean> {
+  const [route, before] = [completionRoute(ctx), counted[0]?.rowsBefore];
+  if (route === undefined || before === undefined) return false;
+  const { outcome } = yield* observe({ ...usageCount(route, 'after lost ones'), pauseMs: REPLICA_LAG_MS, isOptional: true });
   return (countOf(outcome) ?? 0) >= before + counted.length;
 }
 
-/** Where a part of the run's usage rows is missing: whether they are those of one node. A row does not say who wrote it, so chats are counted one by one. */
+/**
+ * Called when some usage rows of the run are missing, to find out whether one node loses them. A row does not name its node, so chats are
+ * sent and counted one by one.
+ */
 export function* judgeLostUsage(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
-  const counted = yield* countedChats(ctx);
+  const counted = yield* sendCountedChats(ctx);
   const lost = counted.filter(({ isLost }) => isLost);
   const [first, second] = lost;
   if (first === undefined || second === undefined || lost.length === counted.length || (yield* cameLate(ctx, counted))) return undefined;

@@ -2,12 +2,12 @@ import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import type { Responses } from '../core/judging.js';
 
-/** A statement of the run that the database did not carry out. */
+/** A statement of the run that MySQL did not execute. */
 interface Refusal {
   readonly outcome: Extract<Outcome, { kind: 'unanswered' }>;
   readonly request: ProbeRequest;
   readonly evidence: string;
-  /** Those that may have been refused: of a bracket, all that change something. */
+  /** The statements that may have been refused. For a multi-step probe (`bracket`), these are its setup writes. */
   readonly statements: readonly SqlRequest[];
 }
 
@@ -16,7 +16,7 @@ function statementsOf(request: ProbeRequest): readonly SqlRequest[] {
   return request.kind === 'bracket' ? request.setup : [];
 }
 
-/** Whatever the run sent to the database, by any check, and was refused for that reason. */
+/** Returns the MySQL probes of all checks that failed with this error class. */
 export function refusalsFor(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
   return [...responses.all()].flatMap(({ question: request, outcome }) =>
     outcome.kind === 'unanswered' && outcome.class === errorClass && outcome.setting?.startsWith('mysql') === true

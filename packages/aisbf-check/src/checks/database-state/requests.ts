@@ -1,7 +1,10 @@
 import type { SqlRequest } from '../../model/probe-request.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** Open connections, and what the server refused or ended since it started. Any account may read it. */
+/**
+ * Reads the open connections and the counters of refused and aborted work. Any account may do this. Here and below, `asks` is the earlier
+ * SQL that the probe's key is derived from, so that stored records still match.
+ */
 export const connectionsRequest = (when: 'first' | 'last'): SqlRequest =>
   sqlRequest({
     title: `its connections, ${when} reading`,
@@ -10,7 +13,7 @@ export const connectionsRequest = (when: 'first' | 'last'): SqlRequest =>
     nth: when,
   });
 
-/** How many connections it accepts, and whether it takes writes. Names that a server does not have are left out of its answer. */
+/** Reads the connection limit and the read-only flags. A server omits the variables that it does not have. */
 export const settingsRequest = sqlRequest({
   title: 'its connection limit and whether it is read-only',
   // From `version` on, only `changes` and `gate --against` read them.
@@ -21,10 +24,10 @@ export const settingsRequest = sqlRequest({
   },
 });
 
-/** The least that a server can be asked for. */
+/** Measures the round trip with the cheapest possible statement. */
 export const speedRequest = (nth: number): SqlRequest => sqlRequest({ title: 'how fast it responds', sql: 'SELECT 1 AS one', nth });
 
-/** The same on a new connection. */
+/** Sends the cheapest possible statement on a new connection, to measure the login. */
 export const loginRequest = (nth: number): SqlRequest =>
   sqlRequest({ title: 'how fast it accepts a connection', sql: 'SELECT 1 AS one', nth, fresh: true });
 
@@ -33,15 +36,15 @@ const LOOK_UP = {
   sql: 'SELECT t.id FROM user_api_tokens t JOIN users u ON u.id = t.user_id LIMIT 1',
 };
 
-/** The two tables that a node reads to look up a token. */
+/** Reads the 2 tables that a node reads to look up a token. */
 export const lookUpRequest = sqlRequest(LOOK_UP);
 
-/** The same again, to see whether it takes as long each time. */
+/** Repeats the token lookup, to see whether its duration varies. */
 export const lookUpAgain = (nth: number | string): SqlRequest => sqlRequest({ ...LOOK_UP, nth: `again-${nth}` });
 
 /**
- * Copies no row at all, and the session is read-only besides: MySQL looks at the right to write first, and refuses it for the session if the right is
- * there. So nothing can change.
+ * Tests the write privilege of the nodes' account without changing anything: the statement copies no row, and the session is read-only.
+ * MySQL checks the privilege first, so the error shows whether the account has it.
  */
 export const nodesWriteRequest = sqlRequest({
   title: "whether the nodes' account may write",
@@ -49,6 +52,6 @@ export const nodesWriteRequest = sqlRequest({
   account: 'nodes',
 });
 
-/** Opens the table and reads no row: it waits if somebody keeps readers out. */
+/** Opens the table without reading a row. The statement waits if another session has locked readers out. */
 export const tableRequest = (table: string): SqlRequest =>
   sqlRequest({ title: `whether ${table} can be read`, sql: `SELECT 1 FROM ${table} LIMIT 0` });

@@ -12,99 +12,99 @@ import type { DatabaseStateKind } from './kind.js';
 import { loginRequest, speedRequest } from './requests.js';
 import { judgeStalls } from './stalls.js';
 
-/** A login takes several round trips, and computes: on a busy machine that alone takes 200 ms. */
+/** A login takes several round trips and some computation, which alone can take 200 ms on a busy machine. */
 export const SLOW_CONNECTION_MS = 350;
-/** Readings, one after the other, so that one moment of the server or of this machine decides nothing. */
+/** Several sequential readings keep one slow moment of the server or this machine from deciding the result. */
 export const MAX_READINGS = 9;
-/** How much longer than everything else the database must take: a busy machine or a long way slows down all alike. */
-const TIMES_OTHERS = 3;
+/** MySQL must be this many times slower than other targets, because a busy machine or a slow network delays all of them alike. */
+const MIN_SLOWDOWN_FACTOR = 3;
 
 const median = (values: readonly number[]): number | undefined => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** Of many, also on a busy machine, one is quick: where none is, all had to wait. */
+/** Even on a busy machine one of many requests is fast, so a slow minimum means that all of them had to wait. */
 const quickest = (values: readonly number[]): number | undefined => (values.length === 0 ? undefined : Math.min(...values));
 
 const tookMs = ({ outcome }: Observation): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.tookMs : undefined;
 
-/** New connections, one after the other: those of the run itself open all at once, in one moment of the server and of this machine. */
+/** Logins are measured sequentially. The run's regular connections all open at the same moment and would give only one sample. */
 export const MAX_LOGINS = 3;
 
-/** The least that opening a connection took. Nodes of some releases open one for every statement. */
-function* newConnection(): Judging<{ readonly connectMs: number; readonly evidence: readonly string[] }> {
-  const took: number[] = [];
+/** Returns the shortest time to open a connection. Nodes of some releases open one for every statement. */
+function* measureLogins(): Judging<{ readonly connectMs: number; readonly evidence: readonly string[] }> {
+  const durations: number[] = [];
   const evidence: string[] = [];
   for (let nth = 0; nth < MAX_LOGINS; nth++) {
     const { question: request, outcome } = yield* observe(loginRequest(nth));
     evidence.push(request.key);
     const ms = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.connectMs : undefined;
-    // Refused connections are for other parts of this check to judge.
+    // The `connections` test case reports refused connections.
     if (ms === undefined) break;
-    took.push(ms);
+    durations.push(ms);
     if (ms < SLOW_CONNECTION_MS) break;
   }
-  return { connectMs: quickest(took) ?? 0, evidence };
+  return { connectMs: quickest(durations) ?? 0, evidence };
 }
 
-/** Whether a node looks the token up in the database. */
+/** True if a node has to look up the request's token in the database. */
 const needsLookUp = ({ cluster }: CheckContext, { bearer }: HttpRequest): boolean =>
   bearer.kind === 'wrong' || (bearer.kind === 'identity' && identityOf(cluster, bearer.id)?.kind === 'user');
 
-/** The least that nodes took for requests other than chats: those that need a look-up, and those that do not. */
-function nodesTook(
+/** Returns the fastest node response with a token lookup and the fastest without one. Chats are excluded. */
+function fastestNodeResponses(
   ctx: CheckContext,
   responses: Responses,
 ): { readonly lookUpMs: number | undefined; readonly otherMs: number | undefined } {
-  const took = [...responses.all()].flatMap(({ question: request, outcome }) =>
+  const durations = [...responses.all()].flatMap(({ question: request, outcome }) =>
     request.kind === 'http' &&
     request.to.kind === 'node' &&
     request.chat === undefined &&
     outcome.kind === 'answered' &&
     outcome.answer.kind === 'http' &&
-    // A node that gives its database up has not waited for a slow one.
+    // A server error means that the node gave up on its database, so its time says nothing about slowness.
     outcome.answer.status < 500
       ? [{ isLookUp: needsLookUp(ctx, request), ms: outcome.answer.headersMs }]
       : [],
   );
-  const of = (isLookUp: boolean): readonly number[] => took.filter((one) => one.isLookUp === isLookUp).map(({ ms }) => ms);
-  return { lookUpMs: quickest(of(true)), otherMs: quickest(of(false)) };
+  const durationsOf = (isLookUp: boolean): readonly number[] => durations.filter((one) => one.isLookUp === isLookUp).map(({ ms }) => ms);
+  return { lookUpMs: quickest(durationsOf(true)), otherMs: quickest(durationsOf(false)) };
 }
 
-/** Redis is asked by this machine as the database is: where it is slow as well, the reason is not the database. */
+/** Returns the fastest Redis response as a control. If Redis is slow from this machine too, MySQL is not the cause. */
 const redisMs = (responses: Responses): number | undefined =>
   quickest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
 
-/** Whether the database keeps nodes waiting: it is slow by itself, nodes are slow where they need it, and nothing else is. */
+/** Tests whether MySQL slows the nodes down: it is slow itself, nodes are slow on requests that need it, and other targets are fast. */
 export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
   const readings: number[] = [];
   const evidence: string[] = [];
   for (let nth = 0; nth < MAX_READINGS; nth++) {
     const reading = yield* observe(speedRequest(nth));
-    const without = withoutResponse(reading.question, reading.outcome);
-    if (without !== undefined) return without;
+    const noResponse = withoutResponse(reading.question, reading.outcome);
+    if (noResponse !== undefined) return noResponse;
     evidence.push(reading.question.key);
     readings.push(tookMs(reading) ?? 0);
-    // Three quick ones in a row: nobody waits for it.
+    // 3 fast readings in a row are enough to rule out general slowness.
     if (nth >= 2 && readings.slice(-3).every((ms) => ms < SLOW_MS / 4)) break;
   }
-  const { connectMs: newConnectionMs, evidence: logins } = yield* newConnection();
+  const { connectMs: newConnectionMs, evidence: logins } = yield* measureLogins();
   evidence.push(...logins);
   const responses = yield* afterAll();
   const statementMs = median(readings) ?? 0;
   const ms = Math.max(statementMs, newConnectionMs);
   if (statementMs < SLOW_MS && newConnectionMs < SLOW_CONNECTION_MS)
     return (yield* judgeStalls(ctx, responses)) ?? pass(`MySQL responds within ${ms} ms`, evidence, { ms });
-  const { lookUpMs, otherMs } = nodesTook(ctx, responses);
+  const { lookUpMs, otherMs } = fastestNodeResponses(ctx, responses);
   const data = {
     ms,
     statementMs,
     connectMs: newConnectionMs,
     ...omitUndefined({ lookUpMs, otherMs }),
   };
-  const others = Math.min(...[otherMs, redisMs(responses)].filter((one) => one !== undefined));
-  if (lookUpMs === undefined || !isMuchLater(ms, others, { timesOthers: TIMES_OTHERS }) || lookUpMs < ms / 2) {
+  const controlMs = Math.min(...[otherMs, redisMs(responses)].filter((one) => one !== undefined));
+  if (lookUpMs === undefined || !isMuchLater(ms, controlMs, { timesOthers: MIN_SLOWDOWN_FACTOR }) || lookUpMs < ms / 2) {
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
-    // The slow logins may have met pauses.
+    // The slow logins may have coincided with stalls.
     const stalls = statementMs < SLOW_MS ? yield* judgeStalls(ctx, responses) : undefined;
     return stalls ?? notApplicable('inconclusive', reason, evidence, { ...data, because: 'slow-from-here' });
   }

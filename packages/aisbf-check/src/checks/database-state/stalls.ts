@@ -15,45 +15,46 @@ import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
 import { lookUpAgain } from './requests.js';
 
-/** A statement that takes a few milliseconds at other times. */
-const LATE_MS = 200;
-/** Among many other requests nodes take longer, so that only this is worth a second look, and not if it was once. */
-const SUSPICIOUS_MS = 300;
-const SUSPICIOUS = 2;
-/** Rounds of the second look, and how many without a late statement end it: about five seconds. */
+/** A statement counts as late from this duration on. It normally takes a few milliseconds. */
+const LATE_STATEMENT_MS = 200;
+/** Nodes are slower while the run sends many requests. Confirmation is worthwhile only if they were this late in 2 separate periods. */
+const LATE_NODE_MS = 300;
+const MIN_LATE_PERIODS = 2;
+/** Confirmation stops after `MAX_ROUNDS` rounds, or after `MAX_QUIET_ROUNDS` (about 5 s) without a late statement. */
 const MAX_ROUNDS = 60;
-const TIMEOUT = 20;
-const EVERY_MS = 200;
-/** Statements while the run observes its nodes. A longer observation spreads them. */
+const MAX_QUIET_ROUNDS = 20;
+const ROUND_INTERVAL_MS = 200;
+/** The maximum number of statements while the run observes its nodes. A longer observation spreads them out. */
 const MAX_WATCHES = 40;
-/** So many are sent even if the observation is over, where chats may have waited for MySQL: about two seconds. */
+/** If chats may have waited for MySQL, this many statements (about 2 s) are sent even after the observation has ended. */
 const MIN_WATCHES = 8;
-/** So many late statements, and late nodes among them, are no chance. */
-const ENOUGH = 4;
-const ENOUGH_NODES = 2;
+/** This many late statements, together with this many late node responses, rule out chance. */
+const MIN_LATE_STATEMENTS = 4;
+const MIN_LATE_LOOKUPS = 2;
 
-/** The most requests of a second look. */
+/** The maximum number of requests for detecting stalls. */
 export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_WATCHES;
 
-/** Of a statement without the time that its connection took. */
+/** Returns the time span of a probe. For a statement it excludes the time to connect. */
 function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): Span & { readonly key: string } {
   const ms = outcome.kind !== 'answered' ? 0 : outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
   return { key, fromMs: atMs, toMs: atMs + ms };
 }
 
+/** The probes of one round: a node's page that needs no database (the control), a SQL statement, and a token lookup through the node. */
 type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
 
-/** Pauses of the statements, or of the nodes' look-ups, against the page of the same round. */
-function pausesIn(rounds: readonly Round[], of: 'statement' | 'lookUp') {
-  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[of].atMs }));
+/** Finds the pauses of the statements or of the token lookups, compared with the control page of the same round. */
+function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
+  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[probe].atMs }));
   return pausesOf(
-    rounds.map((round) => spanOf(round[of])),
+    rounds.map((round) => spanOf(round[probe])),
     pages,
-    { lateMs: LATE_MS },
+    { lateMs: LATE_STATEMENT_MS },
   );
 }
 
-/** What a node needs MySQL for, and not a provider. */
+/** True for a request for which a node needs MySQL but no provider. */
 const needsMysql = ({ cluster }: CheckContext, { question: request }: Observation): boolean =>
   request.kind === 'http' &&
   request.to.kind === 'node' &&
@@ -61,87 +62,101 @@ const needsMysql = ({ cluster }: CheckContext, { question: request }: Observatio
   request.bearer.kind === 'identity' &&
   identityOf(cluster, request.bearer.id)?.kind === 'user';
 
-/** Whether a second look is worth its time: nodes were late for what needs MySQL at several moments, or nobody but this check sent anything of the kind. */
+/** True if confirmation is worthwhile: requests that need MySQL were late in several periods, or no other check sent such requests. */
 function isSuspect(ctx: CheckContext, responses: Responses): boolean {
-  const needing = [...responses.all()].filter((one) => needsMysql(ctx, one));
+  const lookups = [...responses.all()].filter((one) => needsMysql(ctx, one));
   const slowNodes = slowNodesIn(httpExchanges(responses.all()));
-  const late = needing.filter(
+  const late = lookups.filter(
     ({ question, outcome, durationMs }) =>
-      outcome.kind === 'answered' && durationMs >= SUSPICIOUS_MS && !slowNodes.has(question.factors.node ?? ''),
+      outcome.kind === 'answered' && durationMs >= LATE_NODE_MS && !slowNodes.has(question.factors.node ?? ''),
   );
-  const hasPaused =
-    lateAlone(late.map(spanOf), [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered').map(spanOf), PAUSE_MS).length > 1;
+  const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
+  const hasPaused = lateAlone(late.map(spanOf), responded.map(spanOf), PAUSE_MS).length > 1;
   return (
-    needing.length === 0 ||
+    lookups.length === 0 ||
     (hasPaused && ctx.cluster.limits.observeMs > 0) ||
-    momentsOf(late.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs }))) >= SUSPICIOUS
+    momentsOf(late.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs }))) >= MIN_LATE_PERIODS
   );
 }
 
-/** Chats over several providers took a pause longer than other chats over the same. */
+/** True if, for more than one provider, some chat took at least `PAUSE_MS` longer than another chat with that provider. */
 function haveChatsPaused(responses: Responses): boolean {
   const chats = httpExchanges(responses.all()).filter(
     ({ request, http }) => request.factors.provider !== undefined && http?.status === 200,
   );
-  const times = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((own) =>
-    own.map(({ tookMs }) => tookMs),
+  const times = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((providerChats) =>
+    providerChats.map(({ tookMs }) => tookMs),
   );
-  return times.filter((own) => Math.max(...own) - Math.min(...own) >= PAUSE_MS).length > 1;
+  return times.filter((durations) => Math.max(...durations) - Math.min(...durations) >= PAUSE_MS).length > 1;
 }
 
-/** Repeats one statement for as long as the run observes its nodes anyway: a pause may fall between all other statements of a run. */
+/** Repeats one statement while the run observes its nodes anyway, because a stall may fall between all other statements of a run. */
 function* pausesWhileObserved(ctx: CheckContext, responses: Responses): Judging<boolean> {
   const { observeMs } = ctx.cluster.limits;
-  const pauseMs = Math.max(EVERY_MS, observeMs / MAX_WATCHES);
+  const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_WATCHES);
   let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
-  const fewest = haveChatsPaused(responses) ? MIN_WATCHES : 0;
-  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES && (nth < fewest || nowMs + pauseMs < observeMs); nth += 1) {
-    const look = yield* observe({ ...lookUpAgain(`watch-${nth}`), pauseMs, isOptional: true });
-    if (look.outcome.kind === 'withheld') break;
-    if (lengthOf(spanOf(look)) >= PAUSE_MS) return true;
-    nowMs = look.atMs + look.durationMs;
+  const minWatches = haveChatsPaused(responses) ? MIN_WATCHES : 0;
+  for (let nth = 0; mayRepeat(ctx) && nth < MAX_WATCHES && (nth < minWatches || nowMs + pauseMs < observeMs); nth += 1) {
+    const observation = yield* observe({ ...lookUpAgain(`watch-${nth}`), pauseMs, isOptional: true });
+    if (observation.outcome.kind === 'withheld') break;
+    if (lengthOf(spanOf(observation)) >= PAUSE_MS) return true;
+    nowMs = observation.atMs + observation.durationMs;
   }
   return false;
 }
 
-/** A page of a node that needs no database, and one that does. */
-function besides(ctx: CheckContext, round: number): readonly HttpRequest[] {
+/** Returns 2 requests to the node of this round: one that needs no database and one that does. */
+function nodeRequestsFor(ctx: CheckContext, round: number): readonly HttpRequest[] {
   const nodes = probedNodes(ctx.cluster);
   const [user] = userIdentities(ctx.cluster);
   const node = nodes[round % nodes.length];
   if (node === undefined || user?.username === undefined) return [];
   const common = { to: toNode(node.id), nth: `beside-mysql-${round}` };
   return [
-    // Waits before it is sent: whatever ended a stall would set the pace otherwise, and every statement would be in time.
-    getRequest(ctx, { ...common, bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: EVERY_MS }),
+    // Without this pause, each round would start right after a stall ended, and every statement would be on time.
+    getRequest(ctx, { ...common, bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: ROUND_INTERVAL_MS }),
     getRequest(ctx, { ...common, bearer: asIdentity(user.id), path: ctx.contract.userProbe(user.username).path }),
   ];
 }
 
 /**
- * Whether MySQL stands still again and again, or somebody locks its tables for moments: statements are quick between, and late at several moments, and
- * so are nodes for what needs the database, and for nothing else. Looks a second time, when nothing else is under way, if nodes were late for that in the run.
+ * Detects intermittent stalls of MySQL, including brief table locks. Statements are then usually fast but late in several periods, and nodes
+ * are late only for requests that need MySQL. A suspicion from the run's traffic is confirmed in extra rounds while nothing else is in flight.
  */
 export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
-  if (besides(ctx, 0).length === 0 || !(isSuspect(ctx, responses) || (yield* pausesWhileObserved(ctx, responses)))) return undefined;
+  if (nodeRequestsFor(ctx, 0).length === 0) return undefined;
+  const needsConfirmation = isSuspect(ctx, responses) || (yield* pausesWhileObserved(ctx, responses));
+  if (!needsConfirmation) return undefined;
   const rounds: Round[] = [];
-  for (let since = 0; rounds.length < MAX_ROUNDS && rounds.length - since < TIMEOUT; ) {
-    const [plain, needing] = besides(ctx, rounds.length);
-    if (plain === undefined || needing === undefined) break;
-    const page = yield* observe(plain);
-    const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), needing]);
+  for (let lastLateRound = 0; rounds.length < MAX_ROUNDS && rounds.length - lastLateRound < MAX_QUIET_ROUNDS; ) {
+    const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, rounds.length);
+    if (pageRequest === undefined || lookupRequest === undefined) break;
+    const page = yield* observe(pageRequest);
+    const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), lookupRequest]);
     if (statement === undefined || lookUp === undefined) break;
-    if (lengthOf(spanOf(statement)) >= LATE_MS) since = rounds.length;
-    const of = rounds.push({ page, statement, lookUp });
-    const [own, nodes] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
-    // A page takes longer than a statement on a busy machine, so only the look-ups are held against late pages.
-    if (own.moments < ENOUGH || nodes.moments < Math.max(ENOUGH_NODES, 2 * nodes.elsewhere) || own.moments === of) continue;
-    const data = { stalls: true, delay: 'pauses', ms: own.longestMs, late: own.moments, of, lateNodes: nodes.moments } as const;
-    const reason = `${data.late} of ${of} equal statements were late, by up to ${data.ms} ms; nodes were late ${data.lateNodes} times for what needs MySQL`;
+    if (lengthOf(spanOf(statement)) >= LATE_STATEMENT_MS) lastLateRound = rounds.length;
+    const roundCount = rounds.push({ page, statement, lookUp });
+    const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
+    // On a busy machine a page takes longer than a statement, so only the lookups must outnumber the late pages.
+    if (
+      statementPauses.moments < MIN_LATE_STATEMENTS ||
+      lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere) ||
+      statementPauses.moments === roundCount
+    )
+      continue;
+    const data = {
+      stalls: true,
+      delay: 'pauses',
+      ms: statementPauses.longestMs,
+      late: statementPauses.moments,
+      of: roundCount,
+      lateNodes: lookupPauses.moments,
+    } as const;
+    const reason = `${data.late} of ${roundCount} identical statements were late, by up to ${data.ms} ms; nodes were late ${data.lateNodes} times on requests that need MySQL`;
     return fail(
       'slow',
       reason,
-      own.late.map(({ key }) => key),
+      statementPauses.late.map(({ key }) => key),
       data,
     );
   }

@@ -15,7 +15,7 @@ const tablesOf = ({ contract }: CheckContext): readonly string[] => Object.keys(
 
 export const tableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
 
-/** As the nodes read, where their account is declared. */
+/** Reads use the nodes' own MySQL account if the cluster file declares it. */
 const nodesAccount = ({ cluster }: CheckContext): SqlRequest['account'] => (cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes');
 
 function* readTable(ctx: CheckContext, table: string): Judging<Exchange<SqlRequest> & { readonly table: string }> {
@@ -23,12 +23,12 @@ function* readTable(ctx: CheckContext, table: string): Judging<Exchange<SqlReque
   return { ...exchangeOf(request, yield* observe(request)), table };
 }
 
-/** Such an error is about the connection or the statement, whatever the table. */
+/** These errors concern the connection or the statement, not a particular table. */
 const INTERRUPTED = /connection|interrupted|shutdown|deadlock/i;
 
 function* judgeReadable(ctx: CheckContext): Judging<Result> {
   const reads = yield* together(tablesOf(ctx).map((table) => readTable(ctx, table)));
-  // The control: where no table can be read, the cause is the server or the account.
+  // If no table can be read, the cause is the server or the account, not a table.
   if (reads.every(({ lost }) => lost !== undefined)) return undefined;
   const denied = reads.filter(({ request, lost }) => lost === 'store-denied' && request.account === 'nodes');
   const broken = reads.filter(
@@ -42,7 +42,7 @@ function* judgeReadable(ctx: CheckContext): Judging<Result> {
   return fail(denied.length > 0 ? 'nodes-cannot-read' : 'table-unreadable', `MySQL said: ${data.message}`, evidence, data);
 }
 
-/** Only the owners of rows are read: a configuration holds API keys. */
+/** Returns the query for rows whose `config` is not valid JSON. It selects only their owners, because a configuration contains API keys. */
 function malformedRows(ctx: CheckContext, table: string, usernames: readonly string[]): SqlRequest {
   const rows = `FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username IN (${usernames.map(() => '?').join(', ')}) AND NOT JSON_VALID(c.config) LIMIT 5`;
   return sqlRequest({
@@ -61,22 +61,22 @@ function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Res
   if (usernames.length === 0) return undefined;
   const tables = tablesOf(ctx).filter((table) => ctx.contract.requiredColumns[table]?.includes('config'));
   const reads = yield* observeAll(tables.map((table) => malformedRows(ctx, table, usernames)));
-  for (const [at, { question: request, outcome }] of reads.entries()) {
+  for (const [index, { question: request, outcome }] of reads.entries()) {
     const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
     if (rows.length === 0) continue;
-    const named = rows.map(({ username }) => `a row of ${username}`).join(', ');
-    return fail('row-malformed', `config in ${tables[at]} is not valid JSON: ${named}`, [request.key], {
-      tables: tables.slice(at, at + 1),
+    const owners = rows.map(({ username }) => `a row of ${username}`).join(', ');
+    return fail('row-malformed', `config in ${tables[index]} is not valid JSON: ${owners}`, [request.key], {
+      tables: tables.slice(index, index + 1),
     });
   }
   return undefined;
 }
 
-/** Server errors that no provider and no proxy made. */
+/** Returns the HTTP 500 responses that came from a node or its store, not from a provider or a proxy. */
 export const ownErrorsIn = (responses: Responses): readonly Exchange[] =>
   httpExchanges(responses.all()).filter(({ reading }) => reading.status === 500 && ['node', 'store'].includes(reading.author));
 
-/** Where most nodes return errors of their own, reads what they need from the database. Sends nothing otherwise. */
+/** If most nodes return internal errors, looks for unreadable tables and malformed rows. Otherwise it sends nothing. */
 export function* judgeTables(ctx: CheckContext, responses: Responses): Judging<Result> {
   const errors = ownErrorsIn(responses);
   const nodes = new Set(errors.flatMap(({ request }) => request.factors.node ?? []));

@@ -14,11 +14,11 @@ import { type CountedChat, countedRoute, isUsageCount, usageCount } from '../sce
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLostUsage } from './lost-usage.js';
 
-/** One row may be lost with a connection. */
+/** A single row may be lost with a dropped connection, so one chat proves nothing. */
 const MIN_CHATS = 2;
-/** For a store that shows a row a moment later. */
+/** How long to wait for rows that become visible late. */
 const GRACE_MS = 3000;
-/** `created` and `Date` have whole seconds. */
+/** A completion's `created` field and the Date header are rounded to whole seconds. */
 const ROUNDING_MS = 1000;
 
 export interface UsageBefore {
@@ -36,21 +36,21 @@ export function* usageBefore(ctx: CheckContext): Judging<UsageBefore | undefined
   return rows === undefined ? undefined : { counted, rows, atMs: atMs + durationMs };
 }
 
-const dated = z.looseObject({ created: z.number() });
+const createdSchema = z.looseObject({ created: z.number() });
 
-/** A completion from the response cache is older than its request, and leaves no row. */
+/** False for a completion from the response cache, which is older than its request and leaves no usage row. */
 function wasExecuted({ http, reading: { meaning }, tookMs }: Responded): boolean {
-  const created = dated.safeParse(responseView(http).json).data?.created ?? 0;
+  const created = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
   return (meaning.totalTokens ?? 0) > 0 && Date.parse(http.headers['date'] ?? '') - 1000 * created <= tookMs + ROUNDING_MS;
 }
 
-/** How many rows these calls leave at least. A repeated prompt may be served from the cache within the same second. */
-const rowsOf = (calls: readonly Responded[]): number =>
-  uniqBy(calls, ({ request }) => JSON.stringify(request.body)).filter((one) =>
-    one.request.chat?.stream === true ? one.reading.meaning.code === 'completed' : wasExecuted(one),
+/** Returns the minimum number of rows that these calls leave. A repeated prompt may be served from the cache within the same second. */
+const minExpectedRows = (calls: readonly Responded[]): number =>
+  uniqBy(calls, ({ request }) => JSON.stringify(request.body)).filter((call) =>
+    call.request.chat?.stream === true ? call.reading.meaning.code === 'completed' : wasExecuted(call),
   ).length;
 
-/** Rows of rotations over the same provider can make up for lost ones. A chat that another check counted by itself shows them all the same. */
+/** True if another check counted a single chat and found no row. The total can hide that loss, because rotations add rows for the same provider. */
 const hasUncountedChat = (responses: Responses): boolean =>
   [...responses.all()].some(
     ({ question: request, outcome }) =>
@@ -60,7 +60,10 @@ const hasUncountedChat = (responses: Responses): boolean =>
       risenBy(outcome) === 0,
   );
 
-/** Whether the run's own chats were counted. Only nodes that knew the canary row are expected to write here. */
+/**
+ * Tests that the run's chats left rows in `user_token_usage`. Only nodes that recognized the canary token are expected to write them,
+ * because only those are proven to use this database.
+ */
 export function* judgeUsage(
   ctx: CheckContext,
   { counted, rows, atMs }: UsageBefore,
@@ -70,18 +73,20 @@ export function* judgeUsage(
   const canaries = exchanges.filter(
     ({ request, reading }) => request.bearer.kind === 'ephemeral' && reading.refusal === 'user-token-on-global-path',
   );
-  const nodes = new Set(canaries.map(({ request }) => request.factors.node));
+  const provenNodes = new Set(canaries.map(({ request }) => request.factors.node));
   const calls = exchanges.filter(
     ({ request: { chat, factors }, fromMs }) =>
       chat?.kind === 'direct' && factors.identity === counted.identity.id && factors.provider === counted.model.id && fromMs > atMs,
   );
-  const chats = calls.filter((one) => nodes.has(one.request.factors.node) && wasExecuted(one));
+  const chats = calls.filter((one) => provenNodes.has(one.request.factors.node) && wasExecuted(one));
   if (chats.length < MIN_CHATS) return undefined;
-  const now = countOf((yield* observe(usageCount(counted, 'after all chats'))).outcome);
-  if (now === undefined || now < rows) return undefined;
-  const areAllWriters = probedNodes(ctx.cluster).every(({ id }) => nodes.has(id));
-  if (now > rows)
-    return areAllWriters && (now - rows < rowsOf(calls) || hasUncountedChat(responses)) ? yield* judgeLostUsage(ctx) : undefined;
+  const rowsAfter = countOf((yield* observe(usageCount(counted, 'after all chats'))).outcome);
+  if (rowsAfter === undefined || rowsAfter < rows) return undefined;
+  const areAllWriters = probedNodes(ctx.cluster).every(({ id }) => provenNodes.has(id));
+  if (rowsAfter > rows)
+    return areAllWriters && (rowsAfter - rows < minExpectedRows(calls) || hasUncountedChat(responses))
+      ? yield* judgeLostUsage(ctx)
+      : undefined;
   const count = usageCount(counted, 'a moment later');
   const wait = { read: count, until: { kind: 'risen-by', column: 'n', by: 1 }, withinMs: GRACE_MS } as const;
   const after = yield* observe(bracketRequest({ title: 'late usage rows', effect: 'read', before: [count], stimuli: [], after: [wait] }));

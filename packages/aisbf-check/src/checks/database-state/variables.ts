@@ -1,6 +1,6 @@
 import type { Observation } from '../../model/observation.js';
 
-/** What `SHOW VARIABLES` or `SHOW STATUS` says of a name; undefined where the server does not have it. */
+/** Returns the value of a lower-case name in the result of `SHOW VARIABLES` or `SHOW STATUS`, or undefined if the server lacks it. */
 export function textIn({ outcome }: Observation, name: string): string | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   const row = outcome.answer.rows.find((one) => String(one['Variable_name']).toLowerCase() === name);

@@ -12,17 +12,17 @@ import { judgeTables } from './tables.js';
 import { judgeUsage, usageBefore } from './usage.js';
 import { textIn } from './variables.js';
 
-const READ_ONLY = ['read_only', 'super_read_only', 'innodb_read_only'];
+const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only'];
 
-/** Whether a row of ours was put in: then the reading account is on a replica of the server that takes writes. */
-const tookWrites = (responses: Responses): boolean =>
+/** True if the run inserted a row. A read-only `mysql.url` is then just a replica of a server that accepts writes. */
+const hasAcceptedWrites = (responses: Responses): boolean =>
   [...responses.all()].some(
     ({ question: request, outcome }) =>
       outcome.kind === 'answered' && request.kind === 'bracket' && request.setup.some(({ account }) => account === 'write'),
   );
 
-/** What MySQL says if it denies the nodes' account the right to write; undefined: it does not, or nobody can tell. */
-function* deniedToNodes(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
+/** Returns a failure if MySQL denies writes to the nodes' account. Returns undefined if it does not, or if that is unknown. */
+function* judgeNodesWritePrivilege(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
   if (ctx.cluster.mysql?.nodesAccount === undefined) return undefined;
   const { question: request, outcome } = yield* observe(nodesWriteRequest);
   if (outcome.kind !== 'unanswered' || outcome.class !== 'store-denied') return undefined;
@@ -30,29 +30,29 @@ function* deniedToNodes(ctx: CheckContext): Judging<TestResult<DatabaseStateKind
   return fail('nodes-cannot-write', `MySQL denies writes to the nodes' account: ${message}`, [request.key], { message, setting });
 }
 
-/** Whether the database takes writes: a primary that was demoted looks healthy to whoever only reads. */
+/** Tests whether the database accepts writes. A demoted primary looks healthy to a client that only reads. */
 export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
   const usage = yield* usageBefore(ctx);
   const settings = yield* observe(settingsRequest);
-  const denied = yield* deniedToNodes(ctx);
+  const denied = yield* judgeNodesWritePrivilege(ctx);
   const responses = yield* afterAll();
   const [refusal] = refusalsFor(responses, 'store-read-only');
   if (refusal !== undefined) {
     const { message, setting = '' } = refusal.outcome;
     return fail('read-only', `MySQL rejects writes through ${setting}: ${message}`, [refusal.evidence], { message, setting });
   }
-  const without = withoutResponse(settings.question, settings.outcome);
-  if (without !== undefined) return without;
-  const isReadOnly = READ_ONLY.some((name) => !['OFF', '0', undefined].includes(textIn(settings, name)));
+  const noResponse = withoutResponse(settings.question, settings.outcome);
+  if (noResponse !== undefined) return noResponse;
+  const isReadOnly = READ_ONLY_VARIABLES.some((name) => !['OFF', '0', undefined].includes(textIn(settings, name)));
   const evidence = [settings.question.key];
   if (denied !== undefined) return denied;
   const unusable = yield* judgeTables(ctx, responses);
   if (unusable !== undefined) return unusable;
-  // A replica shows usage rows late, and a lock has a result of its own.
+  // Usage rows are not counted on a replica, which shows them late, or under a lock, which the `locks` test case reports.
   const isCountable = usage !== undefined && !isReadOnly && refusalsFor(responses, 'store-locked').length === 0;
   const lost = isCountable ? yield* judgeUsage(ctx, usage, responses) : undefined;
   if (!isReadOnly) return lost ?? pass('MySQL takes writes', evidence);
-  if (tookWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
+  if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
   const missing = missingForCanary(ctx);
   const couldWrite = missing === undefined && !allowed(ctx, 'mutates');

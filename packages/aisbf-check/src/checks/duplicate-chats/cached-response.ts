@@ -4,10 +4,10 @@ import { probedNodes } from '../core/nodes.js';
 import { endpointFor, responseKey } from '../scenarios/cache-endpoint.js';
 import type { CountedChat } from '../scenarios/usage-rows.js';
 
-/** The key of a chat's response in the response cache; undefined if it is unknown. `nth` tells chats of the same identity and model apart. */
+/** Returns the key of a chat's response in the response cache, if it is known. `nth` distinguishes chats of the same identity and model. */
 export type ResponseKeyOf = (nth?: string) => string | undefined;
 
-/** The keys of chats through the balancer. Unknown without a declared Redis, or if no node names the provider's endpoint. */
+/** Returns a function for the cache keys of chats through the balancer. They are known only if Redis is declared and a node lists the provider's endpoint. */
 export function* responseKeys(ctx: CheckContext, { identity, model }: CountedChat): Judging<ResponseKeyOf> {
   const [node] = probedNodes(ctx.cluster);
   const { redis } = ctx.cluster;

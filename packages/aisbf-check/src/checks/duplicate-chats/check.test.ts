@@ -14,13 +14,13 @@ import { duplicateChats } from './check.js';
 const own = '-/alice/alice-own/balancer/-';
 const ENDS_MS = 1900;
 
-/** What a chat left: usage rows, and for how long its response was in the response cache before it came. */
+/** The usage rows that a chat left, and how long its response was in the response cache before it arrived. */
 interface Left {
   readonly rows: number;
   readonly cachedMs?: number;
 }
 
-/** What the counted chats of alice leave, one after the other; the last one stands for all that follow. */
+/** Sets what each counted chat of alice leaves. The last entry applies to all later chats. */
 function leaving(...chats: readonly [Left, ...Left[]]): readonly Edit[] {
   let nth = 0;
   const counted =
@@ -96,13 +96,13 @@ goesRed(duplicateChats, [
   },
 ]);
 
-test('one late response is no reason to doubt', () => {
+test('passes despite a single late response', () => {
   const { results, sent } = rerun({ checks: [duplicateChats], edits: leaving({ rows: 1, cachedMs: 400 }, { rows: 1 }) });
   expect(results.get(`duplicate-chats/${own}`)).toMatchObject({ status: 'pass' });
   expect(sent.filter(({ kind, factors }) => kind === 'bracket' && factors.identity === 'alice')).toHaveLength(2);
 });
 
-test('the chat that is counted is that of the route, and no completion more', () => {
+test("counts the route's own chat and sends no extra completion", () => {
   const chatsOf = (...checks: readonly Check[]): ReadonlySet<string> => {
     // A response that was cached early by chance would cost a second chat.
     const notCached = rewritten(isBracket, (response) => (response.kind === 'bracket' ? { ...response, meanwhile: [] } : undefined));
@@ -113,7 +113,7 @@ test('the chat that is counted is that of the route, and no completion more', ()
   expect(chatsOf(routeMatrix, duplicateChats)).toEqual(chatsOf(routeMatrix));
 });
 
-test('a record is judged as the run was, whoever asked for the chat first', () => {
+test('evaluates a record like the live run, whichever check requested the chat first', () => {
   const { ctx, seen } = rerun({ record: stored('balancer-repeats-chats'), checks: [routeMatrix, duplicateChats] });
   const again = { ...ctx };
   for (const testCase of routeMatrix.cells(again)) judged(routeMatrix, testCase, again, seen);

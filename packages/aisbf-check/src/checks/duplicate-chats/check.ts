@@ -23,7 +23,7 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const { verdict, sent } = yield* withRowsCounted(subject.chat, keyOf(), routeChat(ctx, testCase));
   if (sent === undefined) return verdict;
   const ms = Math.round(sent.observation.durationMs);
-  // The one that the chat was sent in: its key does not depend on the wait.
+  // This rebuilds the probe that counted the rows around the chat. Its key does not depend on the wait, so nothing is sent again.
   const bracket = countedChat(subject.chat, sent.question, waitFor(ms));
   const evidence = [sent.question.key, bracket.key];
   if (verdict.status !== 'pass')
@@ -39,7 +39,7 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
       because: 'no-usage-row',
     });
   if (hidesRepeats(yield* cachedForMs(bracket, sent.observation))) {
-    // One response may be late by chance.
+    // The response cache may have hidden a retry, but one late response may be chance, so a second chat decides.
     const second = yield* chatAgain(ctx, first, 'late');
     if (second.rows >= 2) return yield* confirmRepeats(ctx, first, [rows, second.rows]);
     if (hidesRepeats(second.cachedMs)) return servedFromCache(first, [rows, second.rows], second);
@@ -47,6 +47,10 @@ function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   return pass(`one chat of ${ms} ms left one usage row; not covered: a balancer that repeats slower ones`, evidence, data);
 }
 
+/**
+ * Detects a balancer that retries chats, so that they are executed twice. Each execution leaves one usage row in MySQL, so the check counts
+ * the rows before and after a chat through the balancer.
+ */
 export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
   id: CHECK,
   title: 'every chat through the balancer is executed once',

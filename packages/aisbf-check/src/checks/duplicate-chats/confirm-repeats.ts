@@ -14,58 +14,67 @@ import type { DuplicateChatsKind } from './kind.js';
 
 type Result = TestResult<DuplicateChatsKind>;
 
-/** No balancer repeats a request sooner. */
+/** No balancer retries a request sooner than this. */
 const SOONEST_REPEAT_MS = 200;
 
-/** Whether a repeat could have got its response from the response cache, which had it for so long before the client did. */
+/** True if the response was cached for long enough before it reached the client that a retry could have been served from the cache. */
 export const hidesRepeats = (cachedMs: number): boolean => cachedMs >= SOONEST_REPEAT_MS;
 
-/** So many times longer than a chat is counted nobody else may use its token: then rows beside ours are no coincidence. */
-const IDLE_TIMES = 10;
+/** The token must stay unused for this many times the counting window. Only then are extra rows unlikely to come from other clients. */
+const IDLE_FACTOR = 10;
 const MAX_IDLE_MS = 10_000;
 
-/** So often a chat through the balancer and one sent directly are compared: others who use the token rarely send just so each time. */
+/** The number of direct and balanced chat pairs. Other users of the token are unlikely to add a row at the right moment each time. */
 export const AGAIN = 2;
 
-/** The chat that was counted first, and what more chats of its kind need. */
+/** The first counted chat, with everything needed to send more chats like it. */
 export interface First extends CountedChat {
   readonly keyOf: ResponseKeyOf;
-  /** How long it took. */
+  /** The duration of the chat. */
   readonly ms: number;
   readonly evidence: readonly string[];
 }
 
-/** What a chat left: usage rows, and for how long its response was in the response cache before it came. */
-interface Left {
+/** The usage rows that a chat left, and how long its response was in the response cache before it arrived. */
+interface ChatTraces {
   readonly rows: number;
   readonly cachedMs: number;
   readonly keys: readonly string[];
 }
 
-const NOTHING: Left = { rows: 0, cachedMs: 0, keys: [] };
+const NO_TRACES: ChatTraces = { rows: 0, cachedMs: 0, keys: [] };
 
-const similar = ({ identity, model }: First, nth: string) => ({ identity, model, providers: ownCandidates(model, identity), nth });
+const similarChatOptions = ({ identity, model }: First, nth: string) => ({
+  identity,
+  model,
+  providers: ownCandidates(model, identity),
+  nth,
+});
 
-function* leftBy(first: First, chat: HttpRequest | undefined, cached?: string): Judging<Left> {
-  if (chat === undefined) return NOTHING;
-  const bracket = countedChat(first, chat, waitFor(first.ms), cached);
+function* sendAndCount(first: First, chat: HttpRequest | undefined, cacheKey?: string): Judging<ChatTraces> {
+  if (chat === undefined) return NO_TRACES;
+  const bracket = countedChat(first, chat, waitFor(first.ms), cacheKey);
   const rows = (yield* rowsOf(bracket)) ?? 0;
   return { rows, cachedMs: yield* cachedForMs(bracket, yield* observe(chat)), keys: [chat.key] };
 }
 
-/** One more chat through the balancer. */
-export const chatAgain = (ctx: CheckContext, first: First, nth: string): Judging<Left> =>
-  leftBy(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similar(first, nth) }), first.keyOf(nth));
+/** Sends and counts one more chat through the balancer. */
+export const chatAgain = (ctx: CheckContext, first: First, nth: string): Judging<ChatTraces> =>
+  sendAndCount(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similarChatOptions(first, nth) }), first.keyOf(nth));
 
-/** A chat sent directly to a node, and one through the balancer; the second only where the first left one row. */
-function* bothWays(ctx: CheckContext, first: First, nth: string): Judging<{ readonly direct: Left; readonly balanced: Left }> {
+/** Counts a chat sent directly to a node. If that leaves exactly 1 row, also counts one through the balancer. */
+function* countDirectAndBalanced(
+  ctx: CheckContext,
+  first: First,
+  nth: string,
+): Judging<{ readonly direct: ChatTraces; readonly balanced: ChatTraces }> {
   const [node] = probedNodes(ctx.cluster);
-  const direct = yield* leftBy(first, node && chatRequest(ctx, { to: toNode(node.id), ...similar(first, nth) }));
-  return { direct, balanced: direct.rows === 1 ? yield* chatAgain(ctx, first, nth) : NOTHING };
+  const direct = yield* sendAndCount(first, node && chatRequest(ctx, { to: toNode(node.id), ...similarChatOptions(first, nth) }));
+  return { direct, balanced: direct.rows === 1 ? yield* chatAgain(ctx, first, nth) : NO_TRACES };
 }
 
-/** By how much the count rises while nothing of ours is sent. */
-function* rowsOfOthers(ctx: CheckContext, counted: CountedChat, waitMs: number): Judging<number> {
+/** Returns the number of usage rows that other clients add while this tool sends no chat. */
+function* countRowsWhileIdle(ctx: CheckContext, counted: CountedChat, waitMs: number): Judging<number> {
   const before = countOf((yield* observe(usageCount(counted, 'idle before'))).outcome);
   const path = ctx.contract.endpoints.root.path;
   yield* observe(getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path, nth: 'idle', pauseMs: waitMs }));
@@ -73,25 +82,28 @@ function* rowsOfOthers(ctx: CheckContext, counted: CountedChat, waitMs: number):
   return before === undefined || after === undefined ? Number.POSITIVE_INFINITY : after - before;
 }
 
-/** Whether a balancer repeats chats cannot be told: a node responds to the repeat from the response cache. */
-export function servedFromCache({ ms, evidence }: First, rows: readonly number[], { cachedMs, keys }: Left): Result {
+/** Returns the inconclusive result for a chat whose retry would have been served from the response cache and left no row. */
+export function servedFromCache({ ms, evidence }: First, rows: readonly number[], { cachedMs, keys }: ChatTraces): Result {
   const reason = `a chat left one usage row, but its response was in the response cache for the last ${cachedMs} ms: a repeat in that time leaves none`;
   return notApplicable('inconclusive', reason, [...evidence, ...keys], { rows, ms, cachedMs, because: 'served-from-cache' });
 }
 
-/** Rows too many: more chats through the balancer, as many sent directly, and a while without any tell why. */
+/** Confirms that extra usage rows are caused by the balancer. It compares balanced with direct chats, and then with an idle period. */
 export function* confirmRepeats(ctx: CheckContext, first: First, counted: readonly number[]): Judging<Result> {
   const rounds = [];
-  for (let nth = 1; nth <= AGAIN && (rounds.at(-1)?.balanced.rows ?? 2) >= 2; nth += 1)
-    rounds.push(yield* bothWays(ctx, first, `counted again ${nth}`));
+  for (let nth = 1; nth <= AGAIN; nth += 1) {
+    const round = yield* countDirectAndBalanced(ctx, first, `counted again ${nth}`);
+    rounds.push(round);
+    if (round.balanced.rows < 2) break;
+  }
   const rows = [...counted, ...rounds.map(({ balanced }) => balanced.rows)];
-  const last = rounds.at(-1)?.balanced ?? NOTHING;
+  const last = rounds.at(-1)?.balanced ?? NO_TRACES;
   if (last.rows === 1 && hidesRepeats(last.cachedMs)) return servedFromCache(first, rows, last);
   const isEachTime = rounds.every(({ balanced }) => balanced.rows >= 2);
-  const others = isEachTime ? yield* rowsOfOthers(ctx, first, Math.min(MAX_IDLE_MS, IDLE_TIMES * waitFor(first.ms))) : 0;
+  const idleRows = isEachTime ? yield* countRowsWhileIdle(ctx, first, Math.min(MAX_IDLE_MS, IDLE_FACTOR * waitFor(first.ms))) : 0;
   const data = { rows, rowsDirect: rounds[0]?.direct.rows ?? 0, ms: first.ms, provider: first.model.id };
   const keys = [...first.evidence, ...rounds.flatMap(({ balanced, direct }) => [...balanced.keys, ...direct.keys])];
-  if (isEachTime && others === 0) {
+  if (isEachTime && idleRows === 0) {
     const reason = `chats through the balancer left ${rows.join(', ')} usage rows each; the same sent directly left 1`;
     return fail('executed-twice', reason, keys, data);
   }

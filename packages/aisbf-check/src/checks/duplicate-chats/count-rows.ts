@@ -7,29 +7,29 @@ import { redisRequest } from '../probes/redis.js';
 import { countOf } from '../scenarios/canary-row.js';
 import { type CountedChat, usageCount } from '../scenarios/usage-rows.js';
 
-/** A row of a second execution comes within the time of one chat after the response to the first. */
+/** The row of a second execution appears within about one chat's duration after the first response. These limits clamp that wait. */
 const MIN_WAIT_MS = 300;
 const MAX_WAIT_MS = 3000;
 
 export const waitFor = (chatMs: number): number => Math.round(Math.min(MAX_WAIT_MS, Math.max(MIN_WAIT_MS, 1.5 * chatMs)));
 
 /**
- * A chat between two counts of its token's usage rows; the second waits for a row too many.
+ * Returns a probe that counts the token's usage rows before and after a chat. The second count waits for an extra row to appear.
  *
- * @param cached the key of its response in the response cache, where that is known: it is looked for until the chat is over
+ * @param cacheKey the key of the response in the response cache, if known; it is polled while the chat runs
  */
-export const countedChat = (counted: CountedChat, chat: HttpRequest, withinMs: number, cached?: string): BracketRequest =>
+export const countedChat = (counted: CountedChat, chat: HttpRequest, withinMs: number, cacheKey?: string): BracketRequest =>
   bracketRequest({
     title: `usage rows of ${counted.identity.id} for one chat`,
     effect: 'spends',
     factors: chat.factors,
     before: [usageCount(counted, chat.key)],
     stimuli: [chat],
-    meanwhile: cached === undefined ? [] : [{ read: redisRequest({ name: 'ttl', key: cached }), until: { kind: 'key-exists' } }],
+    meanwhile: cacheKey === undefined ? [] : [{ read: redisRequest({ name: 'ttl', key: cacheKey }), until: { kind: 'key-exists' } }],
     after: [{ read: usageCount(counted, chat.key), until: { kind: 'risen-by', column: 'n', by: 2 }, withinMs }],
   });
 
-/** By how many rows the count rose; undefined where it could not be read. */
+/** Returns the number of new usage rows, or undefined if they could not be counted. */
 export function* rowsOf(bracket: BracketRequest): Judging<number | undefined> {
   const { outcome } = yield* observe(bracket);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
@@ -37,7 +37,7 @@ export function* rowsOf(bracket: BracketRequest): Judging<number | undefined> {
   return before === undefined || after === undefined ? undefined : after - before;
 }
 
-/** For how long the response of a chat lay in the response cache before it came. Whoever repeated the chat in that time was served from there. */
+/** Returns how long the response was in the response cache before it arrived. A retry in that time would have been served from the cache. */
 export function* cachedForMs(bracket: BracketRequest, chat: Observation): Judging<number> {
   const { outcome } = yield* observe(bracket);
   const [cached] = outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? (outcome.answer.meanwhile ?? []) : [];
@@ -47,9 +47,9 @@ export function* cachedForMs(bracket: BracketRequest, chat: Observation): Judgin
 const isThroughBalancer = (request: ProbeRequest): request is HttpRequest =>
   request.kind === 'http' && request.to.kind === 'balancer' && request.chat !== undefined;
 
-/** How long that token's chats to the provider took directly: they come first. */
+/** Returns the longest duration of earlier chats with the same identity and provider. Direct chats are sent before balanced ones. */
 function longestMs(seen: Responses | undefined, { factors }: HttpRequest): number {
-  const took = [...(seen?.all() ?? [])].flatMap(({ question: request, durationMs }) =>
+  const durations = [...(seen?.all() ?? [])].flatMap(({ question: request, durationMs }) =>
     request.kind === 'http' &&
     request.chat !== undefined &&
     request.factors.provider === factors.provider &&
@@ -57,26 +57,26 @@ function longestMs(seen: Responses | undefined, { factors }: HttpRequest): numbe
       ? [durationMs]
       : [],
   );
-  return Math.max(0, ...took);
+  return Math.max(0, ...durations);
 }
 
 /**
- * Does work, and has each chat that it sends through the balancer counted. The chat is asked for together with its bracket, so that it is sent once,
- * whoever else waits for it.
+ * Runs a generator and counts the usage rows around each chat that it sends through the balancer. The chat is requested together with its
+ * counting probe (`bracket`), so it is sent only once even if other test cases wait for it.
  */
-export function* withRowsCounted<T>(counted: CountedChat, cached: string | undefined, work: Judging<T>): Judging<T> {
+export function* withRowsCounted<T>(counted: CountedChat, cacheKey: string | undefined, work: Judging<T>): Judging<T> {
   const brackets = new Map<string, BracketRequest>();
   let seen: Responses | undefined;
   for (let step = work.next(); ; ) {
     if (step.done === true) return step.value;
-    const own: BracketRequest[] = [];
+    const pendingBrackets: BracketRequest[] = [];
     for (const chat of step.value.filter(isThroughBalancer)) {
-      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, waitFor(longestMs(seen, chat)), cached);
+      const bracket = brackets.get(chat.key) ?? countedChat(counted, chat, waitFor(longestMs(seen, chat)), cacheKey);
       brackets.set(chat.key, bracket);
-      // One that could not count has ended without its chat.
-      if (seen?.get(bracket.key) === undefined) own.push(bracket);
+      // If counting failed, the bracket has finished without sending its chat and must not be awaited again.
+      if (seen?.get(bracket.key) === undefined) pendingBrackets.push(bracket);
     }
-    const responses: Responses = yield own.length === 0 ? step.value : [...step.value, ...own];
+    const responses: Responses = yield pendingBrackets.length === 0 ? step.value : [...step.value, ...pendingBrackets];
     seen = responses;
     step = work.next(responses);
   }

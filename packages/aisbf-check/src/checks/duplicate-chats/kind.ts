@@ -1,17 +1,17 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `duplicate-chats` says of the balancer. */
+/** The result codes and data of the `duplicate-chats` check, which detects a balancer that retries chats. */
 export interface DuplicateChatsKind {
-  /** One chat through the balancer was executed more than once. */
+  /** `executed-twice` means that one chat through the balancer was executed more than once. */
   readonly code: 'executed-twice' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** Usage rows that each chat through the balancer left. */
+    /** The number of usage rows that each chat through the balancer left. */
     readonly rows: readonly number[];
-    /** The same for a chat sent directly. */
+    /** The number of usage rows that a direct chat left. */
     readonly rowsDirect: number;
     /** How long the first chat took. */
     readonly ms: number;
-    /** For how long its response was in the response cache before it came. */
+    /** How long the response was in the response cache before it arrived. */
     readonly cachedMs: number;
   };
 }

@@ -2,10 +2,13 @@ import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext } from '../core/check.js';
 import { identityOf } from '../core/nodes.js';
 
-/** Each takes as long as its chat once more. */
-const MAX = 2;
+/** Each test case waits about as long again as its chat takes, so their number is limited. */
+const MAX_TEST_CASES = 2;
 
-/** A route whose chats write one usage row each: of a user, directly to a provider, not streamed. A user's own provider first: others use it least. */
+/**
+ * Returns test cases for routes whose chats write exactly 1 usage row: a user calls a provider directly, without streaming. A user's own
+ * provider is preferred, because other clients are least likely to use it.
+ */
 export function countedCases(ctx: CheckContext, check: string): readonly TestCase[] {
   const { cluster, contract } = ctx;
   const pairs = cluster.routes.flatMap(({ id, model: text, identities, expect }) => {
@@ -23,6 +26,6 @@ export function countedCases(ctx: CheckContext, check: string): readonly TestCas
   });
   return pairs
     .toSorted((a, b) => Number(b.isOwn) - Number(a.isOwn))
-    .slice(0, MAX)
+    .slice(0, MAX_TEST_CASES)
     .map(({ cell }) => cell);
 }

@@ -21,19 +21,19 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
   const evidence = [request.key];
   const { status } = view;
   const { refusal } = reading;
-  const apiOnly = scope === 'mcp';
-  if (apiOnly && refusal === 'scope-lacks-api')
-    return pass(`${id} has the scope mcp and is kept from the API, as it should be`, evidence, { status, refusal });
+  const isMcpOnly = scope === 'mcp';
+  if (isMcpOnly && refusal === 'scope-lacks-api')
+    return pass(`${id} has the scope mcp and the API rejects it, as expected`, evidence, { status, refusal });
   if (refusal !== undefined) return fail('refused', `${id} is rejected: ${refusal}`, evidence, { refusal, status });
   if (status !== expected) return fail('unexpected-status', `${id} gets ${status}`, evidence, { status, expected });
-  // The status of acceptance may be an ordinary 400: without the node's own JSON it could be anybody's.
+  // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });
-  if (apiOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
+  if (isMcpOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
   return pass(`${id} is accepted below its own path`, evidence, { status });
 }
 
-/** Whether a node accepts a declared identity: a global one on the global path, a user below the user's own. */
+/** Tests whether a node accepts a declared identity: a global token on a global endpoint, a user's token on that user's endpoint. */
 export function* judgeIdentity(ctx: CheckContext, node: string, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind, username } = identity;
   if (kind === 'global') return withData<IdentitiesKind>(yield* resultOf(judgeGlobal(ctx, node, identity)), { kind });

@@ -6,7 +6,7 @@ import { returning } from '../../../testing/stored/store-responses.js';
 import type { Cluster, Identity } from '../../cluster-file/cluster.js';
 import { identities } from './check.js';
 
-/** The cluster file says that of alice. */
+/** Overrides properties of alice in the cluster file. */
 const declaring = (change: (declared: Identity) => Identity): Partial<Cluster> => ({
   identities: healthy().started.cluster.identities.map((one) => (one.id === 'alice' ? change(one) : one)),
 });
@@ -27,13 +27,13 @@ goesRed(identities, [
     stillGreen: ['lokiguha/-/-/-/environment'],
   },
   {
-    fault: 'a page with 200 to everybody',
+    fault: 'a page with 200 for every caller',
     cell: 'aisbf-3/-/-/-/no-token',
     code: 'garbage',
     edits: [instead(http({ node: 'aisbf-3' }), answered(200, '<html>Welcome</html>'))],
   },
   {
-    fault: 'on sqlite',
+    fault: 'a node uses SQLite',
     record: 'node-on-sqlite@aisbf-2',
     cell: 'guwebalo/lofodilo/-/-/accepted',
     code: 'refused',
@@ -55,7 +55,7 @@ goesRed(identities, [
     data: { refusal: 'another-users-path' },
   },
   {
-    fault: 'mcp token let in',
+    fault: 'the API accepts an MCP token',
     cell: 'aisbf-1/alice/-/-/accepted',
     code: 'let-in',
     cluster: declaring((one) => ({ ...one, scope: 'mcp' })),
@@ -83,14 +83,14 @@ goesRed(identities, [
     data: { property: 'username', declared: 'hasovape', found: 'bakinaha' },
   },
   {
-    fault: 'the token may do less than is declared',
+    fault: 'the token has a narrower scope than declared',
     cell: '-/alice/-/-/row',
     code: 'row-differs',
     data: { property: 'scope', declared: 'both', found: 'api' },
     edits: [instead(rowOf('alice'), returning([{ username: 'alice', scope: 'api', role: 'user', active: 1 }]))],
   },
   {
-    fault: 'no such token in the database, which nodes will say',
+    fault: 'the token is not in the database, which the node cases report',
     cell: '-/alice/-/-/row',
     status: 'not-applicable',
     code: 'inconclusive',
@@ -98,7 +98,7 @@ goesRed(identities, [
     edits: [instead(rowOf('alice'), returning([]))],
   },
   {
-    fault: 'MySQL down, which others report',
+    fault: 'MySQL is down, which other checks report',
     record: 'mysql-down',
     cell: '-/vakirizo/-/-/row',
     status: 'not-applicable',
@@ -106,16 +106,16 @@ goesRed(identities, [
     data: { because: 'store' },
   },
   {
-    fault: 'auth off',
+    fault: 'authentication is disabled',
     record: 'node-auth-off@aisbf-3',
     cell: 'xilokimu/-/-/-/no-token',
     code: 'let-in',
     data: { status: 200 },
     stillGreen: ['lokiguha/-/-/-/no-token'],
   },
-  { fault: 'auth off', record: 'node-auth-off@aisbf-3', cell: 'xilokimu/-/-/-/wrong-token', code: 'let-in' },
+  { fault: 'authentication is disabled', record: 'node-auth-off@aisbf-3', cell: 'xilokimu/-/-/-/wrong-token', code: 'let-in' },
   {
-    fault: 'database gone under a node',
+    fault: 'a node has lost its database',
     record: 'mysql-down',
     cell: 'lodibadi/-/-/-/wrong-token',
     code: 'unexpected-status',
@@ -129,7 +129,7 @@ goesRed(identities, [
     edits: [instead(isHealthWithoutToken, answered(403, { error: 'Invalid authentication token' }))],
   },
   {
-    fault: 'refused in foreign words',
+    fault: 'a rejection that is not from AISBF',
     cell: 'aisbf-3/-/-/-/no-token',
     code: 'garbage',
     edits: [instead(isHealthWithoutToken, answered(401, '<html>Login</html>'))],

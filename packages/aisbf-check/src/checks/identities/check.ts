@@ -25,6 +25,10 @@ const allCases = (ctx: CheckContext): readonly TestCase[] => [
   ...(ctx.cluster.mysql === undefined ? [] : ctx.cluster.identities.map(({ id }) => ({ check: CHECK, identity: id, part: ROW }))),
 ];
 
+/**
+ * Tests that each node accepts every declared identity, rejects a missing or made-up token, and does not belong to a neighbouring
+ * environment. If MySQL is declared, it also compares each identity with its database row.
+ */
 export const identities: Check<IdentitiesKind> = defineCheck({
   id: CHECK,
   title: 'every node accepts the declared identities and rejects unknown callers',

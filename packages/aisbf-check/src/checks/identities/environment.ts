@@ -8,17 +8,17 @@ import { tokenProbe, toNode } from '../probes/http.js';
 import { judgeIdentity } from './accepted.js';
 import type { IdentitiesKind } from './kind.js';
 
-/** Neighbours with a token of their own, by which one of their nodes is known. */
+/** Returns the names of the neighbours (other environments) that declare a token, by which their nodes can be recognized. */
 export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[] =>
   cluster.neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [name]));
 
 /**
- * Whether a node belongs to this environment: it knows somebody whom the file declares. One that knows nobody is sent the tokens of the declared
- * neighbours, and only then.
+ * Tests whether a node belongs to this environment, which it does if it accepts any declared identity. Only a node that knows none of them
+ * is sent the tokens of the neighbours, to find out where it belongs.
  */
 export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<TestResult<IdentitiesKind>> {
-  const read = yield* together(ctx.cluster.identities.map((identity) => attempt(judgeIdentity(ctx, node, identity))));
-  const results = read.map((one) => (one.kind === 'value' ? one.value : one.verdict));
+  const attempts = yield* together(ctx.cluster.identities.map((identity) => attempt(judgeIdentity(ctx, node, identity))));
+  const results = attempts.map((one) => (one.kind === 'value' ? one.value : one.verdict));
   const known = results.find(({ status }) => status === 'pass');
   if (known !== undefined) return pass(`${node} knows identities of this environment`, known.evidence);
   const evidence = results.flatMap((result) => result.evidence);
@@ -27,11 +27,11 @@ export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<Test
       because: 'untold',
     });
   const environments = neighboursWithToken(ctx);
-  const tried = environments.map((name) => tokenProbe(ctx, toNode(node), { kind: 'neighbour', name } satisfies Bearer));
+  const requests = environments.map((name) => tokenProbe(ctx, toNode(node), { kind: 'neighbour', name } satisfies Bearer));
   const schema = ctx.contract.endpoints[ctx.contract.tokenProbe].schema;
-  const replies = yield* together(tried.map((request) => attempt(jsonOf(ctx, request, schema))));
-  const at = replies.findIndex(({ kind }) => kind === 'value');
-  const [environment, request] = [environments[at], tried[at]];
+  const replies = yield* together(requests.map((request) => attempt(jsonOf(ctx, request, schema))));
+  const acceptedIndex = replies.findIndex(({ kind }) => kind === 'value');
+  const [environment, request] = [environments[acceptedIndex], requests[acceptedIndex]];
   if (environment === undefined || request === undefined)
     return notApplicable('inconclusive', `${node} knows no user of this environment or of a neighbour`, evidence, {
       because: 'unknown-environment',

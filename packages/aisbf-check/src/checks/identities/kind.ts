@@ -1,18 +1,19 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 
-/** What `identities` says of a caller on a node, or of an identity in the database. */
+/** The result codes and data of the `identities` check, which tests the declared tokens on the nodes and in the database. */
 export interface IdentitiesKind {
+  /** `let-in` means that a node accepted a caller that it must reject. `of-neighbour` means that it belongs to another environment. */
   readonly code: 'let-in' | 'token-required' | 'of-neighbour' | 'row-differs' | 'user-deactivated';
   readonly data: {
-    /** Of the declared identity. */
+    /** The kind of the declared identity. */
     readonly kind: Identity['kind'];
-    /** The neighbour whose node it is. */
+    /** The neighbouring environment that the node belongs to. */
     readonly environment: string;
-    /** Username of the user whose token it is, as the database says. */
+    /** The username of the token's owner according to the database. */
     readonly owner: string;
-    /** False: the token is revoked, or its user is disabled. */
+    /** False if the token is revoked or its user is disabled. */
     readonly active: boolean;
-    /** What differs between the database and the cluster file, and how. */
+    /** The property that differs, with its value in the cluster file (`declared`) and in the database (`found`). */
     readonly property: 'username' | 'role' | 'scope';
     readonly declared: string;
     readonly found: string;

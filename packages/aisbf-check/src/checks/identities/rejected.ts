@@ -9,9 +9,10 @@ import { fail, pass } from '../core/results.js';
 import { asNobody, tokenProbe, toNode } from '../probes/http.js';
 import type { IdentitiesKind } from './kind.js';
 
-/** Somebody whom no node may let in, and what a node says to that. */
+/** A caller that every node must reject, with the status (`expected`) and the kind of rejection (`wanted`) that it should get. */
 export interface UnknownCaller {
   readonly bearer: Bearer;
+  /** Describes the caller in messages. */
   readonly who: string;
   readonly expected: number;
   readonly wanted: Refusal;
@@ -31,7 +32,7 @@ export const withWrongToken: UnknownCaller = {
   wanted: 'unknown-token',
 };
 
-/** Whether a node rejects an unknown caller, in its own words. */
+/** Tests whether a node rejects an unknown caller with AISBF's own error response. */
 export function* judgeUnknown(
   ctx: CheckContext,
   node: string,
@@ -42,7 +43,7 @@ export function* judgeUnknown(
   const evidence = [request.key];
   const { status } = view;
   const { schema } = ctx.contract.endpoints[ctx.contract.tokenProbe];
-  // A page of something in front of the node says nothing of whom the node accepts.
+  // A page from a proxy in front of the node does not show whom the node accepts.
   if (status >= 200 && status < 300 && !schema.safeParse(view.json).success)
     return fail('garbage', `${node} returns ${status} to ${who}, with a body that is not from AISBF`, evidence, { status });
   if (status >= 200 && status < 300) return fail('let-in', `${node} accepts ${who}`, evidence, { status });

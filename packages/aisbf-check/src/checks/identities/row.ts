@@ -12,10 +12,10 @@ interface Difference {
   readonly found: string;
 }
 
-/** `both` covers the API and MCP; a token that may do more than is declared is no failure of this identity. */
+/** The scope `both` covers the API and MCP. A token with a wider scope than declared is not a failure. */
 const covers = (found: string, declared: string): boolean => found === declared || found === 'both';
 
-/** The first property that the database holds otherwise than the cluster file; whose token it is comes before what its user may do. */
+/** Returns the first property that differs between the database and the cluster file. The owner is compared before the permissions. */
 function differenceOf({ username, role, scope }: Identity, owner: TokenOwner): Difference | undefined {
   if (username !== undefined && username !== owner.username) return { property: 'username', declared: username, found: owner.username };
   if (role !== undefined && owner.role !== undefined && role !== owner.role) return { property: 'role', declared: role, found: owner.role };
@@ -24,8 +24,8 @@ function differenceOf({ username, role, scope }: Identity, owner: TokenOwner): D
 }
 
 /**
- * Whether the database holds an identity as the cluster file declares it. A database that cannot be read is reported by the checks of the
- * database, and a token that it does not hold by what nodes say of it.
+ * Tests whether an identity's database row matches the cluster file. An unreadable database and a missing token are not failures here:
+ * the database checks report the former, and the test cases of the nodes report the latter.
  */
 export function* judgeRow(ctx: CheckContext, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind } = identity;
@@ -39,7 +39,7 @@ export function* judgeRow(ctx: CheckContext, identity: Identity): Judging<TestRe
       : notApplicable('inconclusive', `MySQL holds no token of ${id}`, evidence, { because: 'no-row' });
   const { owner } = found;
   const data = { kind, owner: owner.username, active: owner.isActive };
-  // A node knows its global tokens before it looks into the database.
+  // A node matches its global tokens before it queries the database, so this row has no effect.
   if (kind === 'global') return pass(`MySQL holds the token of ${id} as one of ${owner.username}`, evidence, data);
   if (!owner.isActive && (yield* isDeactivated(owner)))
     return fail('user-deactivated', `users.is_active is 0 for ${owner.username}`, evidence, data);

@@ -7,8 +7,8 @@ import type { IdentitiesKind } from './kind.js';
 import { judgeUnknown, type UnknownCaller } from './rejected.js';
 
 /**
- * Holds a node to `authentication: false`: it must serve a caller whom a node with authentication rejects. That proves nothing about tokens, so
- * the result is never a pass.
+ * Verifies `authentication: false`: the node must serve a caller that a node with authentication rejects. That proves nothing about tokens,
+ * so the result is never a pass.
  */
 export function* judgeOpenNode(ctx: CheckContext, node: string, caller: UnknownCaller): Judging<TestResult<IdentitiesKind>> {
   const result = yield* resultOf(judgeUnknown(ctx, node, caller));

@@ -20,13 +20,13 @@ function* complete(chat: Marked): Judging<readonly Completed[]> {
   return text === undefined ? [] : [{ ...chat, text, observation, ...omitUndefined({ servedBy }) }];
 }
 
-/** Sends these chats of each client at once, and gives those that completed. */
-function* sendAtOnce(ctx: CheckContext, node: string, some: readonly Client[], from: number, to: number): Judging<readonly Completed[]> {
-  const waves = Array.from({ length: to - from }, (_, index) => some.flatMap((client) => marked(ctx, node, client, from + index)));
+/** Sends the chats numbered `from` up to `to` (exclusive) of all these clients concurrently, and returns those that completed. */
+function* sendAtOnce(ctx: CheckContext, node: string, senders: readonly Client[], from: number, to: number): Judging<readonly Completed[]> {
+  const waves = Array.from({ length: to - from }, (_, index) => senders.flatMap((client) => marked(ctx, node, client, from + index)));
   return (yield* together(waves.flat().map((chat) => complete(chat)))).flat();
 }
 
-/** Those whose provider has just completed a chat there. */
+/** Returns the clients whose provider completes a control chat on this node. */
 function* readyClients(ctx: CheckContext, node: string): Judging<readonly Client[]> {
   const completed = yield* together(
     clients(ctx).map(function* (client): Judging<readonly Client[]> {
@@ -38,8 +38,8 @@ function* readyClients(ctx: CheckContext, node: string): Judging<readonly Client
 }
 
 /**
- * What clients got that sent chats to one node at once. All nodes get theirs at the same time: responses that get lost between them would show as well.
- * A model that does not repeat its first word gets no second; the others go on where at least two of them repeat.
+ * Has several clients send chats to a node concurrently, each with a unique word to repeat, and returns the completed chats. All nodes are
+ * tested at the same time, so responses swapped between nodes show too. More chats follow only if at least 2 models repeat their word.
  */
 export function* responsesOf(ctx: CheckContext, node: string): Judging<readonly Completed[]> {
   const ready = yield* readyClients(ctx, node);

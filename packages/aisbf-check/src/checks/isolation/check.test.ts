@@ -53,7 +53,7 @@ const failing = (node: string, identity: string): Edit =>
 
 goesRed(isolation, [
   {
-    fault: 'a node gives answers to others than those who asked',
+    fault: 'a node returns responses to the wrong client',
     record: 'node-mixes-answers@aisbf-3',
     cell: together('lodibadi'),
     code: 'anothers-answer',
@@ -69,7 +69,7 @@ goesRed(isolation, [
     edits: [instead(words({ node: odd, identity: 'alice' }), () => wordOfOps(odd))],
   })),
   {
-    fault: 'two nodes share what was told to one of them',
+    fault: 'a node returns the response to a prompt for another node',
     cell: together('aisbf-3'),
     code: 'anothers-answer',
     data: { asked: 'aisbf-2' },
@@ -84,7 +84,7 @@ goesRed(isolation, [
     edits: [instead(words({ node: 'aisbf-3' }), completion('ok'))],
   },
   {
-    fault: 'one only is answered there',
+    fault: 'only one identity gets responses from a node',
     cell: together('aisbf-3'),
     status: 'not-evaluated',
     code: 'need-missing',
@@ -92,18 +92,18 @@ goesRed(isolation, [
     stillGreen: [together('aisbf-1')],
     edits: CLIENTS.slice(1).map((identity) => failing('aisbf-3', identity)),
   },
-  { fault: 'nothing may be spent', cell: together('aisbf-3'), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['mutates'] } },
+  { fault: 'spends is not allowed', cell: together('aisbf-3'), status: 'not-evaluated', code: 'withheld', cluster: { allow: ['mutates'] } },
 ]);
 
 const resultOf = ({ results }: Rerun) => results.get(`isolation/${together('aisbf-3')}`);
 
 describe('on models that do not repeat a word', () => {
   const OWN = { ops: 'alpha', admin: 'beta', alice: 'alice-home', bob: 'bob-home' };
-  /** The responses to each identity name that provider in their model. */
+  /** Makes the responses to each identity name this provider in their model field. */
   const naming = (providers: Readonly<Record<string, string>>): Rerun =>
     run(...CLIENTS.map((identity) => instead(words({ identity }), completion('certainly', `${providers[identity] ?? ''}/m`))));
 
-  test('swapped responses are found by the provider that they name', () => {
+  test('detects swapped responses by the provider that they name', () => {
     expect(resultOf(naming({ ...OWN, ops: 'beta', admin: 'alpha' }))).toMatchObject({
       status: 'fail',
       code: 'anothers-answer',
@@ -117,21 +117,21 @@ describe('on models that do not repeat a word', () => {
     expect(told(named)).toHaveLength(3 * 4);
   });
 
-  test('responses that name no provider leave nothing to judge, which is no failure and no pass', () => {
+  test('neither passes nor fails if the responses name no provider', () => {
     const unnamed = naming({});
     expect(resultOf(unnamed)).toMatchObject({ status: 'not-applicable', data: { because: 'no-echo' } });
     expect(told(unnamed)).toHaveLength(3 * 4);
   });
 
-  test('one that does not repeat leaves the others alone', () => {
+  test('keeps testing the other models if one does not repeat its word', () => {
     const mixed = run(instead(words({ identity: 'ops' }), completion('certainly')));
     expect(told(mixed)).toHaveLength(3 * (1 + 3 * 3));
     expect(resultOf(mixed)).toMatchObject({ status: 'pass' });
   });
 });
 
-describe('several at once', () => {
-  test('each identity goes over a provider of its own, three times, each time with another word', () => {
+describe('concurrent chats', () => {
+  test('each identity sends 3 chats to its own provider, each with a different word', () => {
     const requests = told(run());
     expect(requests).toHaveLength(3 * 4 * 3);
     expect(new Set(requests.map(wordIn)).size).toBe(requests.length);
@@ -141,23 +141,23 @@ describe('several at once', () => {
         new Set(['ops: alpha', 'admin: beta', 'alice: user/alice/alice-home', 'bob: user/bob/bob-home']),
       );
     }
-    // Nobody waits for a node to be free of others: its time is not judged.
+    // Latency is not evaluated, so these chats do not wait for the node to be idle.
     expect(requests.every(({ chat }) => chat !== undefined && chat.lateAfterMs === undefined)).toBe(true);
   });
 
-  test('a provider that does not answer its direct chat is asked for nothing more', () => {
+  test('sends nothing more to a provider whose control chat fails', () => {
     const own = told(run(failing('aisbf-3', 'ops'))).filter(({ factors }) => factors.node === 'aisbf-3');
     expect(new Set(own.map(({ factors }) => factors.identity))).toEqual(new Set(['admin', 'alice', 'bob']));
   });
 
-  test('chats that missed each other show nothing', () => {
+  test('is inconclusive if the chats did not overlap', () => {
     let sent = 0;
     const oneAfterTheOther: Edit = () => ({ atMs: 10 * sent++, durationMs: 5 });
     expect(resultOf(run())?.status).toBe('pass');
     expect(resultOf(run(oneAfterTheOther))).toMatchObject({ status: 'unknown', data: { because: 'not-at-once' } });
   });
 
-  test('it needs two identities with providers of their own, and what it costs is said before', () => {
+  test('needs 2 identities with different providers, and states its cost in advance', () => {
     const one = { routes: baseCluster.routes.slice(0, 1) };
     expect(isolation.cells(context(one)).some(({ part }) => part === 'concurrent')).toBe(false);
     const { mysql: _, ...without } = context(one).cluster;

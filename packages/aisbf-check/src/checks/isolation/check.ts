@@ -8,6 +8,10 @@ import { judgeTenants, noTenants, tenantsCost } from './tenants.js';
 
 const CHECK = 'isolation';
 
+/**
+ * Detects responses that go to the wrong client. The `tenants` test cases cover a user's route that has the same id as a global one and may
+ * share its cache entries. The `concurrent` test cases cover responses that are swapped between simultaneous chats.
+ */
 export const isolation: Check<IsolationKind> = defineCheck({
   id: CHECK,
   title: 'every response goes to the client that sent the request',
@@ -16,10 +20,10 @@ export const isolation: Check<IsolationKind> = defineCheck({
   version: 1,
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-    const [tenants, company] = [noTenants(ctx), noCompany(ctx)];
-    return tenants !== undefined && company !== undefined ? `${tenants}; or it ${company}` : undefined;
+    const [noTenantsReason, noClientsReason] = [noTenants(ctx), noCompany(ctx)];
+    return noTenantsReason !== undefined && noClientsReason !== undefined ? `${noTenantsReason}; or it ${noClientsReason}` : undefined;
   },
-  // Who has routes of equal ids is read; whose responses are mixed up shows in responses only.
+  // Finding routes with equal ids only needs reads, but detecting swapped responses needs completions.
   needs: (ctx) => (noCompany(ctx) === undefined ? [['spends']] : [[]]),
   cells: (ctx) => [
     ...(noTenants(ctx) === undefined ? subjects(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' })) : []),

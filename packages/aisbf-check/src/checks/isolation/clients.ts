@@ -9,19 +9,19 @@ import { chatRequest, ownCandidates } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { impossible } from '../scenarios/send-chat.js';
 
-/** More are not under way at once anyway. */
+/** The run would not send more chats concurrently anyway. */
 const MAX_CLIENTS = 4;
 
-/** Somebody who sends chats over a provider that none of the others uses: a provider gets one at a time. */
+/** A sender of concurrent chats. Each client needs a different provider, because a run sends a provider only one chat at a time. */
 export interface Client {
   readonly identity: Identity;
   readonly model: ModelRef;
   readonly provider: string;
-  /** Of the cluster file. */
+  /** The id of the route in the cluster file. */
   readonly route: string;
 }
 
-/** The first direct route of each identity whose provider is still free. */
+/** Picks for each identity the first direct route whose provider no other client uses. */
 export const clients = oncePer((ctx: CheckContext): readonly Client[] => {
   const chosen = new Map<string, Client>();
   for (const route of completingRoutes(ctx.cluster)) {
@@ -38,10 +38,10 @@ export const clients = oncePer((ctx: CheckContext): readonly Client[] => {
   return [...chosen.values()].slice(0, MAX_CLIENTS);
 });
 
-/** Why nobody can send at once; undefined where somebody can. */
+/** Returns why concurrent chats cannot be tested, or undefined if they can. */
 export const noCompany = (ctx: CheckContext): string | undefined =>
   clients(ctx).length < 2 ? `needs two users with routes to different providers; ${toDeclare('company')}` : undefined;
 
-/** The chat that shows that the provider responds there: the one that the matrix sends. */
+/** Returns the control chat that shows that the provider responds on this node. `route-matrix` sends the same chat. */
 export const control = (ctx: CheckContext, node: string, { identity, model, provider }: Client): HttpRequest | undefined =>
   chatRequest(ctx, { to: toNode(node), identity, model, providers: [provider] });

@@ -19,15 +19,16 @@ export function concurrentCost(ctx: CheckContext): Cost {
 
 const namesOf = (responses: readonly Completed[]): readonly string[] => [...new Set(responses.map(({ client }) => client.identity.id))];
 
-interface Mixed {
+/** A response that went to the wrong client. `whose` is the identity that it was meant for, and `asked` the node that got that request. */
+interface Misdelivery {
   readonly response: Completed;
   readonly whose: string;
   readonly asked: string;
   readonly evidence: readonly string[];
 }
 
-/** A response that says another's word. */
-function mixedByWord(ctx: CheckContext, responses: readonly Completed[]): Mixed | undefined {
+/** Finds a response that contains the unique word of another chat. */
+function misdeliveryByWord(ctx: CheckContext, responses: readonly Completed[]): Misdelivery | undefined {
   for (const response of responses) {
     const other = wordsIn(ctx, response.text).find(({ word }) => word !== response.word);
     if (other !== undefined)
@@ -36,8 +37,8 @@ function mixedByWord(ctx: CheckContext, responses: readonly Completed[]): Mixed 
   return undefined;
 }
 
-/** A response that names a provider which only another of them uses: no two use the same. */
-function mixedByProvider(ctx: CheckContext, responses: readonly Completed[]): Mixed | undefined {
+/** Finds a response that names another client's provider. No 2 clients use the same provider. */
+function misdeliveryByProvider(ctx: CheckContext, responses: readonly Completed[]): Misdelivery | undefined {
   for (const response of responses) {
     const { servedBy, client, node, question: request } = response;
     if (servedBy === undefined || servedBy === client.model.id) continue;
@@ -47,39 +48,39 @@ function mixedByProvider(ctx: CheckContext, responses: readonly Completed[]): Mi
   return undefined;
 }
 
-/** Responses that show whose they are, by the word or by the provider that only this client uses. */
+/** True if the response provably belongs to its client, by the unique word or by the provider. */
 const isOwn = ({ text, word, servedBy, client }: Completed): boolean => text.includes(word) || servedBy === client.model.id;
 
 const overlap = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
 
-/** Whether two clients' chats were under way at the same time. */
-const wereTogether = (responses: readonly Completed[]): boolean =>
-  responses.some((one) =>
-    responses.some((other) => other.client.identity.id !== one.client.identity.id && overlap(one.observation, other.observation)),
+/** True if chats of 2 different clients were in flight at the same time. */
+const anyOverlap = (responses: readonly Completed[]): boolean =>
+  responses.some((chat) =>
+    responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlap(chat.observation, other.observation)),
   );
 
-/** Where a client gets nothing for want of a role that the cluster file could declare, as the matrix tells of its route. */
-function* lackingRole(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
-  const chats = yield* withoutSending(ctx, (look) =>
+/** Returns the result of a client's route chat if it was skipped because the cluster file does not declare the user's role. */
+function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
+  const chats = yield* withoutSending(ctx, (replayContext) =>
     together(
       clients(ctx).map(({ identity, route }) =>
-        routeChat(look, { check: 'isolation', node, identity: identity.id, route, entry: 'direct' }),
+        routeChat(replayContext, { check: 'isolation', node, identity: identity.id, route, entry: 'direct' }),
       ),
     ),
   );
   return chats.map(({ verdict: { factors: _, ...result } }) => result).find(isUndeclared);
 }
 
-/** Why the first of the chats that were sent at once did not complete; undefined where none failed. */
-function* failureOf(ctx: CheckContext, node: string): Judging<string | undefined> {
+/** Returns the reason why the first of the concurrent chats failed, or undefined if none did. */
+function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
   const sent = clients(ctx).flatMap((client) => marked(ctx, node, client, 0));
-  const results = yield* withoutSending(ctx, (look) =>
-    together(sent.map(({ question }) => attempt(chatResult(look, question, {}, { status: 200 })))),
+  const results = yield* withoutSending(ctx, (replayContext) =>
+    together(sent.map(({ question }) => attempt(chatResult(replayContext, question, {}, { status: 200 })))),
   );
   return results.flatMap((one) => (one.kind === 'value' && one.value.status === 'fail' ? one.value.reason : []))[0];
 }
 
-/** Whether clients that send prompts to a node at once each get the response to their own. */
+/** Tests that clients who send prompts to a node concurrently each get the response to their own prompt. */
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
   if (!allowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
   const responses = yield* responsesOf(ctx, node);
@@ -88,25 +89,25 @@ export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestR
   const evidence = [...responses.map(({ question: request }) => request.key), ...controls];
   const data = { identities: names, answers: responses.length };
   if (names.length < 2) {
-    const why = yield* failureOf(ctx, node);
+    const why = yield* firstFailureReason(ctx, node);
     const reason = `fewer than two identities got a response from ${node} at once${why === undefined ? '' : `: ${why}`}`;
-    return (yield* lackingRole(ctx, node)) ?? needMissing('two identities whose chats complete', reason, evidence, data);
+    return (yield* missingRoleResult(ctx, node)) ?? needMissing('two identities whose chats complete', reason, evidence, data);
   }
-  const mixed = mixedByWord(ctx, responses) ?? mixedByProvider(ctx, responses);
-  if (mixed !== undefined) {
-    const { response, whose, asked: sent } = mixed;
+  const misdelivery = misdeliveryByWord(ctx, responses) ?? misdeliveryByProvider(ctx, responses);
+  if (misdelivery !== undefined) {
+    const { response, whose, asked: intendedNode } = misdelivery;
     const identity = response.client.identity.id;
-    const reason = `${node} returned to ${identity} a response to the prompt of ${whose}${sent === node ? '' : ` to ${sent}`}`;
-    return fail('anothers-answer', reason, mixed.evidence, { ...data, identity, whose, asked: sent });
+    const reason = `${node} returned to ${identity} a response to the prompt of ${whose}${intendedNode === node ? '' : ` to ${intendedNode}`}`;
+    return fail('anothers-answer', reason, misdelivery.evidence, { ...data, identity, whose, asked: intendedNode });
   }
-  const own = responses.filter(isOwn);
-  const telling = namesOf(own);
-  // Whose response is whose shows only where models repeat a word, or where responses name their provider.
-  if (telling.length < 2) {
-    const reason = `${telling.length} of ${names.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
+  const attributed = responses.filter(isOwn);
+  const attributedNames = namesOf(attributed);
+  // A response can be attributed to a client only if the model repeats the word or the response names its provider.
+  if (attributedNames.length < 2) {
+    const reason = `${attributedNames.length} of ${names.length} models repeat a test word or name their provider; two are needed to assign responses to clients`;
     return notApplicable('not-declared', reason, evidence, { because: 'no-echo' });
   }
-  if (!wereTogether(own))
+  if (!anyOverlap(attributed))
     return unknown('inconclusive', `no two chats overlapped on ${node}`, evidence, { ...data, because: 'not-at-once' });
-  return pass(`${telling.join(', ')} sent prompts to ${node} at once, and each got the response to its own`, evidence, data);
+  return pass(`${attributedNames.join(', ')} sent prompts to ${node} at once, and each got the response to its own`, evidence, data);
 }

@@ -1,16 +1,16 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `isolation` says of responses that may have gone to the wrong client. */
+/** The result codes and data of the `isolation` check. `anothers-answer` means that a response went to the wrong client. */
 export interface IsolationKind {
   readonly code: 'anothers-answer' | 'not-declared' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** Of the rotation or autoselect that a user has under the id of a global one, and whose it is. */
+    /** The id that a user's rotation or autoselect shares with a global one, and that user's name. */
     readonly id: string;
     readonly username: string;
-    /** Who sent prompts to a node at once, and how many responses they got. */
+    /** The identities that sent concurrent prompts to a node, and the number of responses that they got. */
     readonly identities: readonly string[];
     readonly answers: number;
-    /** Who got another's response, whose it is, and the node that it was sent to. */
+    /** `identity` got the response to a prompt that the identity `whose` had sent to the node `asked`. */
     readonly identity: string;
     readonly whose: string;
     readonly asked: string;

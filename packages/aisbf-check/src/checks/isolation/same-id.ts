@@ -5,20 +5,20 @@ import type { SqlRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { sqlRequest } from '../probes/sql.js';
 
-/** A route over a rotation or autoselect of the nodes' files. */
+/** A route that uses a global rotation or autoselect, which the nodes' configuration files define. */
 export interface Subject {
   readonly route: Route;
   readonly model: Exclude<ModelRef, { readonly kind: 'provider' }>;
 }
 
-/** All of them: what is cached of them is kept by their bare id, without a tenant (aisbf-contract 5.3). */
+/** Returns all such routes. Nodes cache their responses by the bare id, without the user (docs/internals/aisbf 5.3). */
 export const subjects = (ctx: CheckContext): readonly Subject[] =>
   ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];
   });
 
-/** Users who have a rotation or autoselect of that id. Reading them asks no node, so it freezes nothing. */
+/** Returns the query for users with a rotation or autoselect of this id. It bypasses the nodes, which would cache the users' configuration. */
 export const tenantsRequest = (id: string): SqlRequest =>
   sqlRequest({
     title: `users with a rotation or autoselect ${id}`,
@@ -34,7 +34,7 @@ export interface Tenant {
   readonly kind: 'user-rotation' | 'user-autoselect';
 }
 
-/** Undefined where the query returned no rows at all. */
+/** Returns the users in the query's result, or undefined if the query failed. */
 export function tenantsIn(outcome: Outcome): readonly Tenant[] | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   return outcome.answer.rows.map(({ username, kind }) => ({

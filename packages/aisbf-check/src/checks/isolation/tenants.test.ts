@@ -25,32 +25,32 @@ goesRed(isolation, [
     stillGreen: ['-/-/dirizotu/-/tenants'],
   },
   {
-    fault: 'such a user is no declared identity',
+    fault: 'such a user is not a declared identity',
     cell: '-/-/support-private/-/tenants',
     status: 'unknown',
     code: 'inconclusive',
     data: { username: 'carol' },
     edits: [instead(sql(/UNION ALL/), returning([{ username: 'carol', kind: 'rotation' }]))],
   },
-  { fault: 'nothing may be spent', record, cell, status: 'not-evaluated', code: 'withheld', cluster: { allow: [] } },
+  { fault: 'spends is not allowed', record, cell, status: 'not-evaluated', code: 'withheld', cluster: { allow: [] } },
   { fault: 'MySQL down', record: 'mysql-down', cell: '-/-/nakisona/-/tenants', status: 'unknown', code: 'store-unreachable' },
 ]);
 
 /** A chat over a user's rotation, which reaches no provider as released. */
 const isOfTenant = (request: ProbeRequest): boolean => request.kind === 'http' && request.chat?.providers?.length === 0;
 
-test('a user whose route has the same id and gets no answer of another passes', () => {
+test("passes if a user's route has the same id but gets no response of another user", () => {
   const error = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
   const { results } = rerun({ record: stored(record), checks: [isolation], edits: [instead(isOfTenant, error)] });
   expect(results.get(`isolation/${cell}`)).toMatchObject({ status: 'pass', data: { meaning: 'internal-error' } });
 });
 
-test('where nobody has such a route no node is asked for it', () => {
+test('sends no request to a node if no user has such a route', () => {
   const routes = healthy().started.cluster.routes.filter(({ model }) => /^(rotation|autoselect):/.test(model));
   expect(rerun({ checks: [isolation], cluster: { routes } }).sent.map(({ kind }) => kind)).toEqual(['sql', 'sql', 'sql']);
 });
 
-test("the other's chat is the one that route-matrix asks", () => {
+test('reuses the chat of route-matrix for the other identity', () => {
   const routes = stored(record).started.cluster.routes.filter(({ id }) => id === ROUTE);
   const chatsOf = (...checks: readonly Check[]): readonly ProbeRequest[] =>
     rerun({ record: stored(record), checks, cluster: { routes } }).sent.filter(

@@ -15,7 +15,7 @@ import { sendChat } from '../scenarios/send-chat.js';
 import type { IsolationKind } from './kind.js';
 import { type Subject, subjects, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
 
-/** Why there is nothing to look for; undefined where there is. */
+/** Returns why routes with equal ids cannot be tested, or undefined if they can. */
 export function noTenants(ctx: CheckContext): string | undefined {
   if (ctx.cluster.mysql === undefined) return `needs MySQL to find users whose routes have the same id; ${toDeclare('mysql')}`;
   if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
@@ -27,17 +27,17 @@ export function tenantsCost(ctx: CheckContext): Cost {
   return { requests: 8 + chats, completions: chats };
 }
 
-interface Original {
+interface OriginalChat {
   readonly node: string;
   readonly identity: Identity;
   readonly question: HttpRequest;
   readonly completion: Completion;
 }
 
-/** The first chat of another identity over the global route that completes. */
-function* originalChat(ctx: CheckContext, { route, model }: Subject, than: Identity): Judging<Original | undefined> {
+/** Returns the first chat over the global route that completes for an identity other than `excluded`. */
+function* originalChat(ctx: CheckContext, { route, model }: Subject, excluded: Identity): Judging<OriginalChat | undefined> {
   if (route.expect.streaming === true) return undefined;
-  const others = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== than.id);
+  const others = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== excluded.id);
   for (const { id: node } of probedNodes(ctx.cluster)) {
     for (const identity of others) {
       const sent = yield* attempt(sendChat(ctx, toNode(node), { identity, model }));
@@ -49,62 +49,76 @@ function* originalChat(ctx: CheckContext, { route, model }: Subject, than: Ident
 }
 
 /**
- * The same prompt by the tenant, over the route of its own that has the same id. As released such a route reaches no provider: it
- * fails, unless the cache holds a response for it, which is how the leak shows.
+ * Returns a chat in which the tenant sends the same prompt over its own route with the same id. In released versions such a route reaches
+ * no provider, so the chat succeeds only if the cache leaks another user's response.
  */
-function repeated(
+function tenantChatRequest(
   ctx: CheckContext,
   model: Subject['model'],
   { kind }: Tenant,
   identity: Identity,
-  first: Original,
+  original: OriginalChat,
 ): HttpRequest | undefined {
-  const to = toNode(first.node);
-  const prompt = promptFor(ctx, { to, identity: first.identity, model });
+  const to = toNode(original.node);
+  const prompt = promptFor(ctx, { to, identity: original.identity, model });
   return chatRequest(ctx, { to, identity, model: { kind, id: model.id }, providers: [], prompt });
 }
 
-const reachesNobody = (ctx: CheckContext, { kind }: Tenant): boolean =>
+const reachesNoProvider = (ctx: CheckContext, { kind }: Tenant): boolean =>
   ctx.contract.quirks.has(kind === 'user-rotation' ? 'user-rotation-fails' : 'user-autoselect-fails');
 
-/** Whether a user gets what others were told over the global route of the same id. */
+/** Tests whether one user (the tenant) gets the cached response of another identity from the global route with the same id. */
 function* judgeTenant(ctx: CheckContext, subject: Subject, tenant: Tenant): Judging<TestResult<IsolationKind>> {
   const { route, model } = subject;
   const { id } = model;
   const { username, kind } = tenant;
-  const rows = [tenantsRequest(id).key];
+  const queryEvidence = [tenantsRequest(id).key];
   const data = { id, username, kind };
   const identity = ctx.cluster.identities.find((one) => one.kind === 'user' && one.username === username);
   if (identity === undefined)
-    return unknown('inconclusive', `${username} has a ${kind} ${id} and is not in the cluster file, so it cannot be probed`, rows, data);
-  if (!reachesNobody(ctx, tenant))
-    return needMissing('the members of a user rotation', `which providers ${kind} ${id} reaches is not listed anywhere`, rows, data);
-  const first = yield* originalChat(ctx, subject, identity);
-  if (first === undefined) return needMissing('a completion', `no node completed ${route.id} for another identity`, rows, data);
-  const request = repeated(ctx, model, tenant, identity, first);
-  if (request === undefined) return needMissing('a way', `the contract has no endpoint for it that ${identity.id} may call`, rows, data);
-  const evidence = [request.key, first.question.key, ...rows];
-  const again = (yield* answered(request)).reading.meaning;
-  const { completion } = first;
-  if (again.code === 'completed' && again.completionId === completion.id && again.text === completion.text) {
-    const reason = `${identity.id} gets the response of ${first.identity.id} over ${route.id}: both ids are ${id}`;
+    return unknown(
+      'inconclusive',
+      `${username} has a ${kind} ${id} and is not in the cluster file, so it cannot be probed`,
+      queryEvidence,
+      data,
+    );
+  if (!reachesNoProvider(ctx, tenant))
+    return needMissing(
+      'the members of a user rotation',
+      `which providers ${kind} ${id} reaches is not listed anywhere`,
+      queryEvidence,
+      data,
+    );
+  const original = yield* originalChat(ctx, subject, identity);
+  if (original === undefined) return needMissing('a completion', `no node completed ${route.id} for another identity`, queryEvidence, data);
+  const request = tenantChatRequest(ctx, model, tenant, identity, original);
+  if (request === undefined)
+    return needMissing('a way', `the contract has no endpoint for it that ${identity.id} may call`, queryEvidence, data);
+  const evidence = [request.key, original.question.key, ...queryEvidence];
+  const tenantResponse = (yield* answered(request)).reading.meaning;
+  const { completion } = original;
+  if (tenantResponse.code === 'completed' && tenantResponse.completionId === completion.id && tenantResponse.text === completion.text) {
+    const reason = `${identity.id} gets the response of ${original.identity.id} over ${route.id}: both ids are ${id}`;
     return fail('anothers-answer', reason, evidence, data);
   }
-  if (again.code === 'completed') return pass(`${identity.id} gets its own response`, evidence, data);
-  if (again.code === 'internal-error' || again.code === 'route-unknown')
-    return pass(`${identity.id} is not served what others got (${again.code})`, evidence, { ...data, meaning: again.code });
+  if (tenantResponse.code === 'completed') return pass(`${identity.id} gets its own response`, evidence, data);
+  if (tenantResponse.code === 'internal-error' || tenantResponse.code === 'route-unknown')
+    return pass(`${identity.id} is not served what others got (${tenantResponse.code})`, evidence, {
+      ...data,
+      meaning: tenantResponse.code,
+    });
   return yield* chatResult(ctx, request, data);
 }
 
-/** Whether users who have a rotation or autoselect of the same id as a global route get responses of others. */
+/** Tests whether users whose rotation or autoselect has the same id as a global route get the responses of other clients. */
 export function* judgeTenants(ctx: CheckContext, route: string | undefined): Judging<TestResult<IsolationKind>> {
   const subject = subjects(ctx).find((one) => one.route.id === route);
   if (subject === undefined) return needMissing('a route', `${route} does not use a rotation or autoselect`);
   const { id } = subject.model;
   const { question: request, outcome } = yield* observe(tenantsRequest(id));
   const evidence = [request.key];
-  const without = withoutResponse(request, outcome);
-  if (without !== undefined) return without;
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) return noResponse;
   const tenants = tenantsIn(outcome);
   if (tenants === undefined)
     return unknown('inconclusive', 'the query for users returned no rows', evidence, { because: 'foreign-answer' });

@@ -7,13 +7,13 @@ import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { type Client, clients } from './clients.js';
 
-/** Each client sends so many, so that others are under way meanwhile. */
+/** Each client sends this many chats, so that they overlap with those of other clients. */
 export const TIMES = 3;
 
-/** What such words look like. */
-const WORD = /m[0-9a-f]{20}/g;
+/** Matches the unique words of marked chats. */
+const MARKER_WORD = /m[0-9a-f]{20}/g;
 
-/** A chat that is told to repeat a word which nothing but the response to this very prompt says. */
+/** A chat whose prompt tells the model to repeat a unique word, which identifies the response. */
 export interface Marked {
   readonly node: string;
   readonly client: Client;
@@ -21,7 +21,7 @@ export interface Marked {
   readonly question: HttpRequest;
 }
 
-/** The nth chat of a client through a node, sent at the same moment as the others'. Its time is nobody's business. */
+/** Returns the nth marked chat of a client on a node, or an empty list if it cannot be sent. Its latency is not evaluated. */
 export function marked(ctx: CheckContext, node: string, client: Client, nth: number): readonly Marked[] {
   const { identity, model, provider } = client;
   const word = `m${digest([ctx.seed, node, identity.id, nth, 'concurrent'], 20)}`;
@@ -32,7 +32,7 @@ export function marked(ctx: CheckContext, node: string, client: Client, nth: num
   return [{ node, client, word, question: { ...request, chat: { ...chat, atOnce: true } } }];
 }
 
-/** Every chat that any node may be told, by its word. */
+/** Maps each unique word of the run to its chat. */
 const allMarked = oncePer((ctx: CheckContext): ReadonlyMap<string, Marked> => {
   const all = probedNodes(ctx.cluster).flatMap(({ id }) =>
     clients(ctx).flatMap((client) => Array.from({ length: TIMES }, (_, nth) => marked(ctx, id, client, nth)).flat()),
@@ -40,6 +40,6 @@ const allMarked = oncePer((ctx: CheckContext): ReadonlyMap<string, Marked> => {
   return new Map(all.map((one) => [one.word, one]));
 });
 
-/** The chats whose words a text says. */
+/** Returns the chats whose unique words occur in the text. */
 export const wordsIn = (ctx: CheckContext, text: string): readonly Marked[] =>
-  (text.match(WORD) ?? []).flatMap((word) => allMarked(ctx).get(word) ?? []);
+  (text.match(MARKER_WORD) ?? []).flatMap((word) => allMarked(ctx).get(word) ?? []);

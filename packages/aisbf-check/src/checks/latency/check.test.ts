@@ -12,10 +12,10 @@ import { latency } from './check.js';
 const quick = taking(http({ chat: true }), 5);
 const cluster = limited({ maxLatencyMs: 900 });
 
-/** Whether a chat is a second look is known by what it confirms. */
+/** A confirmation chat is recognized by the chat that it confirms. */
 const isSecondLook = (request: ProbeRequest): boolean => request.kind === 'http' && request.chat?.confirms !== undefined;
 
-/** Chats that may reach alpha through aisbf-3 take so long, all others no time. */
+/** Sets the duration of chats that may reach alpha through aisbf-3. All others take no time. */
 const late = ({ first, again }: { readonly first: number; readonly again: number }): readonly Edit[] => [
   quick,
   ({ question }) =>
@@ -27,7 +27,7 @@ const late = ({ first, again }: { readonly first: number; readonly again: number
 goesRed(latency, [
   ...limitReds({ code: 'too-slow', measured: quick, tight: { maxLatencyMs: 1 }, wide: { maxLatencyMs: 900 }, data: { ms: 5, max: 1 } }),
   {
-    fault: 'a response beyond the limit, and the one after it',
+    fault: 'a response and its confirmation exceed the limit',
     cell: DIRECT,
     code: 'too-slow',
     data: { ms: 950, againMs: 901, max: 900 },
@@ -36,7 +36,7 @@ goesRed(latency, [
     edits: late({ first: 950, again: 901 }),
   },
   {
-    fault: 'a response beyond the limit, and none after it',
+    fault: 'a response exceeds the limit and has no confirmation',
     cell: DIRECT,
     code: 'too-slow',
     data: { ms: 950, max: 900 },
@@ -45,15 +45,15 @@ goesRed(latency, [
   },
 ]);
 
-test('one late response, with the next in time, is a pass that says so', () => {
+test('passes with a note if one response is late and the next is in time', () => {
   const run = rerun({ checks: [latency, routeMatrix], cluster, edits: late({ first: 950, again: 5 }) });
   expect(run.results.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
   expect(oddities(run)).toEqual([]);
-  // What was in time is asked once.
+  // A chat that was in time is sent only once.
   expect(new Set(run.sent.filter(isSecondLook).map(({ factors }) => factors.node))).toEqual(new Set(['aisbf-3']));
 });
 
-test('so it is where another check sent that chat first, whose time is not judged', () => {
+test('also confirms a late chat that another check sent first without a latency limit', () => {
   const { results } = rerun({ checks: [isolation, latency], cluster, edits: late({ first: 950, again: 5 }) });
   expect(results.get(`latency/${DIRECT}`)).toMatchObject({ status: 'pass', flaky: true, data: { ms: 950, againMs: 5 } });
 });

@@ -1,6 +1,7 @@
 import { fail, pass } from '../core/results.js';
 import { routeLimitCheck } from '../scenarios/route-limit.js';
 
+/** Compares the duration of each route's chat with the route's `expect.maxLatencyMs`. */
 export const latency = routeLimitCheck({
   id: 'latency',
   title: 'every route responds within its latency limit, on every node and through the balancer',
@@ -8,7 +9,7 @@ export const latency = routeLimitCheck({
   version: 2,
   declares: 'latency',
   limitOf: ({ maxLatencyMs }) => maxLatencyMs,
-  // A pause of the machine, a garbage collection, a model just loaded: one late answer tells nothing of the next.
+  // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated (`again`).
   doubts: ({ durationMs }, max) => durationMs > max,
   judge({ observation, again }, max) {
     const ms = Math.round(observation.durationMs);

@@ -7,7 +7,7 @@ import { keepingRows } from '../../../testing/stored/store-responses.js';
 import { migrationLevel } from './check.js';
 
 const COLUMNS = sql(/information_schema\.columns/);
-/** The statement that tells a missing column from one that the account may not see. */
+/** The statement that distinguishes a missing column from one that the account may not see. */
 const CONTROL = sql(/LIMIT 0$/);
 const tierNotShown = keepingRows(COLUMNS, ({ t, c }) => `${t}.${c}` !== 'users.tier_id');
 
@@ -28,7 +28,7 @@ goesRed(migrationLevel, [
     edits: [keepingRows(COLUMNS, ({ t }) => t !== 'user_rotations'), instead(CONTROL, unknownColumn)],
   },
   {
-    fault: 'a table that the account may not look into',
+    fault: 'a table that the account may not read',
     cell: '-/-/-/-/users',
     status: 'unknown',
     code: 'store-access',
@@ -42,10 +42,10 @@ goesRed(migrationLevel, [
     code: 'query-failed',
     edits: [tierNotShown, instead(CONTROL, refusedStatement)],
   },
-  { fault: 'no answer', record: 'mysql-down', cell: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable' },
+  { fault: 'MySQL does not respond', record: 'mysql-down', cell: '-/-/-/-/users', status: 'unknown', code: 'store-unreachable' },
 ]);
 
-test('a fingerprint tells two levels apart, and the schema is read once', () => {
+test('gives different schemas different fingerprints, and reads the schema once', () => {
   const whole = rerun({ checks: [migrationLevel] });
   const behind = rerun({ checks: [migrationLevel], edits: [tierNotShown, instead(CONTROL, unknownColumn)] });
   expect([whole.sent.length, behind.sent.length]).toEqual([1, 2]);

@@ -11,7 +11,7 @@ export interface MigrationLevelKind {
   readonly code: 'schema-incomplete';
   readonly data: {
     readonly table: string;
-    /** Of the names of all its columns. */
+    /** A hash of the table's column names. */
     readonly fingerprint: string;
     /** Missing columns by table. */
     readonly missing: Readonly<Record<string, readonly string[]>>;
@@ -23,8 +23,8 @@ const CHECK = 'migration-level';
 function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<MigrationLevelKind>> {
   const { question: request, outcome } = yield* observe(columnsRequest(ctx));
   const evidence = [request.key];
-  const without = withoutResponse(request, outcome);
-  if (without !== undefined) return without;
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query for columns returned no rows', evidence, { because: 'foreign-answer' });
   const rows = outcome.answer.rows.filter(({ t }) => String(t).toLowerCase() === table);
@@ -40,10 +40,11 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
       table,
       fingerprint,
     });
-  const words = present.size === 0 ? `there is no table ${table}` : `${table} lacks ${missing.join(', ')}`;
-  return fail('schema-incomplete', `${words}, which ${release} needs`, evidence, { table, fingerprint, missing: { [table]: missing } });
+  const problem = present.size === 0 ? `there is no table ${table}` : `${table} lacks ${missing.join(', ')}`;
+  return fail('schema-incomplete', `${problem}, which ${release} needs`, evidence, { table, fingerprint, missing: { [table]: missing } });
 }
 
+/** Tests, table by table, that the shared database has the columns that the AISBF release requires. */
 export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
   id: CHECK,
   title: 'the shared database has every table and column that the release needs',

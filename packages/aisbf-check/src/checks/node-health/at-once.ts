@@ -3,24 +3,25 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { sampleOf } from '../../patterns/sample.js';
 import { isDecidedByKind } from './traffic.js';
 
-/** One may be chance, or the moment of a restart. */
-const MIN = 3;
+/** Fewer rejections may be chance or a restart. */
+const MIN_REJECTIONS = 3;
 
 export interface Refusals {
+  /** The rejected requests, out of `of` in total. */
   readonly lost: readonly Exchange[];
   readonly of: number;
-  /** So many at once are served; 0: refusals do not depend on it. */
+  /** How many concurrent requests the node serves. It is 0 if the rejections do not depend on concurrency. */
   readonly limit: number;
 }
 
-/** Too busy, and not in a node's own words: those say that a provider is unavailable. */
+/** True for a 503 that is not in AISBF's own format. AISBF's own 503 means that a provider is unavailable. */
 export const isTooBusy = ({ reading }: Exchange): boolean => reading.status === 503 && reading.meaning.code === 'gateway-error';
 
-/** Requests that a node is too busy for while it serves others, and whether that depends on how many there are at once. */
-export function refusalsOf(own: readonly Exchange[]): Refusals | undefined {
-  const lost = own.filter(isTooBusy);
-  const served = own.filter((sent) => sent.http !== undefined && !isTooBusy(sent));
-  if (lost.length < MIN || served.length === 0 || isDecidedByKind(own, isTooBusy)) return undefined;
-  const shown = failurePatternOf(own.map((sent) => sampleOf(sent, isTooBusy(sent))));
-  return { lost, of: own.length, limit: shown?.pattern === 'by-load' ? (shown.limit ?? 0) : 0 };
+/** Finds requests that a node rejected as too busy while it served others, and the concurrency limit behind that, if any. */
+export function refusalsOf(exchanges: readonly Exchange[]): Refusals | undefined {
+  const lost = exchanges.filter(isTooBusy);
+  const served = exchanges.filter((sent) => sent.http !== undefined && !isTooBusy(sent));
+  if (lost.length < MIN_REJECTIONS || served.length === 0 || isDecidedByKind(exchanges, isTooBusy)) return undefined;
+  const failurePattern = failurePatternOf(exchanges.map((sent) => sampleOf(sent, isTooBusy(sent))));
+  return { lost, of: exchanges.length, limit: failurePattern?.pattern === 'by-load' ? (failurePattern.limit ?? 0) : 0 };
 }

@@ -34,7 +34,7 @@ goesRed(nodeHealth, [
     stillGreen: ['bahahape/-/-/-/steady', 'lodihawe/-/-/-/-'],
   },
   {
-    fault: 'a node stands still for a moment again and again',
+    fault: 'a node pauses repeatedly',
     record: 'node-pauses@aisbf-1',
     cell: 'lokilozo/-/-/-/steady',
     code: 'pauses',
@@ -42,14 +42,14 @@ goesRed(nodeHealth, [
     stillGreen: ['lodibadi/-/-/-/steady', 'wenajece/-/-/-/steady', 'lokilozo/-/-/-/-'],
   },
   {
-    fault: 'one worker looks into another database',
+    fault: 'one worker uses another database',
     record: 'node-worker-on-sqlite@aisbf-2',
     cell: 'guwebalo/-/-/-/steady',
     code: 'refused',
     data: { pattern: 'workers', refusal: 'unknown-token', lost: 17, of: 40 },
     stillGreen: ['guwebalo/-/-/-/-', 'lokiguha/-/-/-/steady', 'guwebalo/-/-/-/connections'],
   },
-  { fault: 'down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/steady', status: 'not-applicable', code: 'inconclusive' },
+  { fault: 'a node is down', record: 'node-down@aisbf-2', cell: 'guwebalo/-/-/-/steady', status: 'not-applicable', code: 'inconclusive' },
   {
     fault: 'every third new connection reset',
     cell: 'aisbf-3/-/-/-/connections',
@@ -59,29 +59,29 @@ goesRed(nodeHealth, [
     edits: [instead(everyThirdNewConnection(), unanswered('reset'))],
   },
   {
-    fault: 'clients limited',
+    fault: 'a node rate-limits its clients',
     record: 'node-rate-limits@aisbf-2',
     cell: 'wenajece/-/-/-/connections',
     code: 'rate-limited',
     data: { by: 'client', status: 429 },
   },
   {
-    fault: 'observer',
+    fault: 'this machine cannot send',
     cell: 'aisbf-3/-/-/-/connections',
     status: 'unknown',
     code: 'observer-failed',
     edits: always(unanswered('observer')),
   },
-  { fault: 'garbage', cell: 'aisbf-3/-/-/-/connections', code: 'garbage', edits: always(answered(200, '<html>')) },
+  { fault: 'a malformed response', cell: 'aisbf-3/-/-/-/connections', code: 'garbage', edits: always(answered(200, '<html>')) },
   {
-    fault: 'down',
+    fault: 'a node is down',
     record: 'node-down@aisbf-2',
     cell: 'guwebalo/-/-/-/-',
     code: 'no-answer',
     data: { class: 'refused' },
     stillGreen: ['lokiguha/-/-/-/-'],
   },
-  { fault: 'observer', cell: N, status: 'unknown', code: 'observer-failed', edits: always(unanswered('observer')) },
+  { fault: 'this machine cannot send', cell: N, status: 'unknown', code: 'observer-failed', edits: always(unanswered('observer')) },
   {
     fault: 'other token',
     record: 'node-lacks-global-token@aisbf-1',
@@ -97,7 +97,7 @@ goesRed(nodeHealth, [
     data: { status: 500, expected: 200 },
     edits: always(answered(500, 'Internal Server Error')),
   },
-  { fault: 'health garbage', cell: N, code: 'garbage', edits: always(answered(200, { status: 'fine' })) },
+  { fault: 'a malformed health response', cell: N, code: 'garbage', edits: always(answered(200, { status: 'fine' })) },
 ]);
 
 test('all checks share the token probe of an identity', () => {

@@ -16,32 +16,36 @@ const CHECK = 'node-health';
 const CONNECTIONS = 'connections';
 const STEADY = 'steady';
 
-interface Request {
+interface HealthProbe {
   readonly endpoint: NodeHealthKind['data']['endpoint'];
   readonly bearers: readonly Bearer[];
 }
 
-/** Health by every identity that may request it; where none is declared, the public root stands in for it. */
-function requestOf({ cluster, contract }: CheckContext): Request {
-  // Something in front of the nodes responds to it, whatever they would say.
-  const isOthers = contract.quirks.has(HEALTH_OPEN);
-  if (contract.endpoints.health.auth === 'open' && !isOthers) return { endpoint: 'health', bearers: [asNobody] };
+/** Chooses the endpoint and tokens for the health probe. If it needs a global token and none is declared, `GET /` is used instead. */
+function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
+  // With this quirk a proxy in front of the nodes serves the health endpoint, whatever the state of the nodes.
+  const isServedByProxy = contract.quirks.has(HEALTH_OPEN);
+  if (contract.endpoints.health.auth === 'open' && !isServedByProxy) return { endpoint: 'health', bearers: [asNobody] };
   const globals = globalIdentities(cluster);
   if (globals.length === 0) return { endpoint: 'root', bearers: [asNobody] };
-  return { endpoint: isOthers ? 'version' : 'health', bearers: globals.map(({ id }) => asIdentity(id)) };
+  return { endpoint: isServedByProxy ? 'version' : 'health', bearers: globals.map(({ id }) => asIdentity(id)) };
 }
 
 function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
-  const { endpoint, bearers } = requestOf(ctx);
+  const { endpoint, bearers } = healthProbeOf(ctx);
   const { path } = ctx.contract.endpoints[endpoint];
   const requests = bearers.map((bearer) => getRequest(ctx, { to: toNode(node), bearer, path }));
-  const read = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, endpoint))));
-  const good = read.find((one) => one.kind === 'value');
-  if (good === undefined) return worstOf(read) ?? needMissing('a way to ask for health', 'no identity can request health');
-  const instead = endpoint === 'root' ? '; no global identity is declared, so its public root was requested instead of health' : '';
-  return pass(`${node} responds to ${path} as its contract says${instead}`, good.value.evidence, { endpoint });
+  const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, endpoint))));
+  const success = attempts.find((one) => one.kind === 'value');
+  if (success === undefined) return worstOf(attempts) ?? needMissing('a way to ask for health', 'no identity can request health');
+  const fallbackNote = endpoint === 'root' ? '; no global identity is declared, so its public root was requested instead of health' : '';
+  return pass(`${node} responds to ${path} as its contract says${fallbackNote}`, success.value.evidence, { endpoint });
 }
 
+/**
+ * Has 3 test cases for each node: its health endpoint responds, it accepts every new connection (`connections`), and it treats identical
+ * requests alike throughout the run (`steady`).
+ */
 export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   id: CHECK,
   title: 'every node responds to health as its contract says, accepts every new connection and treats equal requests alike',
@@ -58,7 +62,7 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
     ]),
   worstCase({ node = '', part }, ctx) {
     if (part === STEADY) return { requests: steadyRequests(ctx, node), completions: steadyCompletions(ctx, node) };
-    return { requests: part === CONNECTIONS ? connectionRequests(ctx, node).length : requestOf(ctx).bearers.length, completions: 0 };
+    return { requests: part === CONNECTIONS ? connectionRequests(ctx, node).length : healthProbeOf(ctx).bearers.length, completions: 0 };
   },
   judge({ node = '', part }, ctx) {
     if (part === STEADY) return judgeSteady(ctx, node);

@@ -7,11 +7,11 @@ import { bodyOf } from '../scenarios/endpoint.js';
 import { connectionRequests } from '../scenarios/new-connections.js';
 import type { NodeHealthKind } from './kind.js';
 
-/** Whether the node serves every new connection. */
+/** Tests that the node serves each of several requests on new connections. */
 export function* judgeConnections(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const requests = connectionRequests(ctx, node);
-  const read = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, 'root'))));
-  const failures = read.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : []));
+  const attempts = yield* together(requests.map((request) => attempt(bodyOf(ctx, request, 'root'))));
+  const failures = attempts.flatMap((one) => (one.kind === 'ended' ? [one.verdict] : []));
   const lost = failures.filter(({ code }) => code === 'no-answer');
   const [first] = lost;
   if (first !== undefined) {
@@ -22,9 +22,9 @@ export function* judgeConnections(ctx: CheckContext, node: string): Judging<Test
   const failure = worst(failures);
   if (failure !== undefined) return failure;
   const evidence = requests.map(({ key }) => key);
-  const place = ctx.cluster.nodes.find(({ id }) => id === node);
-  if (place !== undefined && isForwarded(place.url, place.host, ctx.cluster.proxy)) {
-    const reason = `the proxy decides about its connections to ${node}, so new connections cannot be tested`;
+  const declaredNode = ctx.cluster.nodes.find(({ id }) => id === node);
+  if (declaredNode !== undefined && isForwarded(declaredNode.url, declaredNode.host, ctx.cluster.proxy)) {
+    const reason = `the proxy manages the connections to ${node}, so new connections cannot be tested`;
     return notApplicable('inconclusive', reason, evidence, { because: 'forwarded' });
   }
   return pass(`${node} serves ${requests.length} of ${requests.length} new connections`, evidence);

@@ -11,76 +11,84 @@ import type { NodeHealthKind } from './kind.js';
 import { nodeExchanges } from './traffic.js';
 import { watched } from './watch.js';
 
-/** So many other nodes are enough to compare a node with. */
+/** This many other nodes are enough as controls. */
 export const MAX_OTHERS = 2;
-/** A node that seems to pause is watched beside the others so many times more: about a quarter of a minute. */
-const MAX_TIMES = 60;
-/** Requests at each time. One alone meets one delayed packet in ten too seldom. */
-const AT_ONCE = 3;
-/** The most requests that are added for one node. */
-export const MAX_AGAIN = MAX_TIMES * AT_ONCE;
-const EVERY_MS = 250;
-/** After so many without a pause, six seconds, it is let go. */
-const TIMEOUT = 24;
+/** A node that seems to pause is watched together with the controls for at most this many rounds (about 15 s). */
+const MAX_ROUNDS = 60;
+/** A single request per round would too often miss a link that delays 1 packet in 10. */
+const REQUESTS_PER_ROUND = 3;
+/** The maximum number of extra requests for one node. */
+export const MAX_AGAIN = MAX_ROUNDS * REQUESTS_PER_ROUND;
+const ROUND_INTERVAL_MS = 250;
+/** Watching stops after this many rounds (6 s) without a pause. */
+const MAX_QUIET_ROUNDS = 24;
 
-const again = (ctx: CheckContext, node: string, time: number): readonly HttpRequest[] =>
-  Array.from({ length: AT_ONCE }, (_, nth) =>
+const roundRequests = (ctx: CheckContext, node: string, round: number): readonly HttpRequest[] =>
+  Array.from({ length: REQUESTS_PER_ROUND }, (_, nth) =>
     getRequest(ctx, {
       to: toNode(node),
       bearer: asNobody,
       path: ctx.contract.endpoints.root.path,
-      nth: `again-${time + 1}-${nth + 1}`,
+      nth: `again-${round + 1}-${nth + 1}`,
       fresh: true,
-      pauseMs: EVERY_MS,
+      pauseMs: ROUND_INTERVAL_MS,
     }),
   );
 
-/** What was sent to a node before anybody watched it. */
-type Before = (node: string) => readonly Exchange[];
+/** Returns the requests that were sent to a node before the watching began. */
+type EarlierTraffic = (node: string) => readonly Exchange[];
 
-/** A response without a provider was late that came in time on another occasion. Some take long only once, such as the first of its kind. */
-function seemsToPause(own: readonly Exchange[]): boolean {
-  const responses = own.filter(({ request, http }) => http !== undefined && request.chat === undefined);
+/** True if a request other than a chat was slow while the same path was fast at another time. This only raises a suspicion: a first request is often slow. */
+function seemsToPause(exchanges: readonly Exchange[]): boolean {
+  const responses = exchanges.filter(({ request, http }) => http !== undefined && request.chat === undefined);
   const quick = new Set(responses.filter(({ tookMs }) => tookMs < PAUSE_MS).map(({ request }) => request.path));
   return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && quick.has(request.path));
 }
 
-/** Pauses of the first node, by the public root: nothing but a node itself and the link to it can delay that. */
+/** Finds the pauses of the first node compared with the others. It uses `GET /`, which only the node itself or its link can delay. */
 function pausesIn({ contract }: CheckContext, sent: readonly (readonly Exchange[])[]) {
   const isRoot = ({ request, http }: Exchange): boolean => http !== undefined && request.path === contract.endpoints.root.path;
-  const [own = [], ...others] = sent.map((one) => one.filter(isRoot));
-  return { ...pausesOf(own, others.flat()), of: own.length };
+  const [suspect = [], ...controls] = sent.map((one) => one.filter(isRoot));
+  return { ...pausesOf(suspect, controls.flat()), of: suspect.length };
 }
 
-/** Watches nodes side by side until the first one has paused often enough, or has not for a while. */
-function* watchedTogether(ctx: CheckContext, nodes: readonly string[], before: Before): Judging<ReturnType<typeof pausesIn>> {
-  let sent = yield* together(nodes.map((node) => watched(ctx, node, before(node))));
-  let [known, since] = [0, 0];
-  for (let time = 0; time < MAX_TIMES; time += 1) {
+/** Polls the nodes side by side until the first one has paused often enough, or has not paused for a while. */
+function* watchWithControls(
+  ctx: CheckContext,
+  nodes: readonly string[],
+  earlierTraffic: EarlierTraffic,
+): Judging<ReturnType<typeof pausesIn>> {
+  let sent = yield* together(nodes.map((node) => watched(ctx, node, earlierTraffic(node))));
+  let [pauseCount, lastPauseRound] = [0, 0];
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const { moments, elsewhere, standsOut } = pausesIn(ctx, sent);
-    if (moments > known) [known, since] = [moments, time];
-    if (standsOut || elsewhere > moments || time - since >= TIMEOUT) break;
-    const more = yield* observeAll(nodes.flatMap((node) => again(ctx, node, time)));
-    sent = sent.map((one, at) => [...one, ...nodeExchanges(more.slice(at * AT_ONCE, (at + 1) * AT_ONCE))]);
+    if (moments > pauseCount) [pauseCount, lastPauseRound] = [moments, round];
+    if (standsOut || elsewhere > moments || round - lastPauseRound >= MAX_QUIET_ROUNDS) break;
+    const observations = yield* observeAll(nodes.flatMap((node) => roundRequests(ctx, node, round)));
+    sent = sent.map((exchanges, index) => [
+      ...exchanges,
+      ...nodeExchanges(observations.slice(index * REQUESTS_PER_ROUND, (index + 1) * REQUESTS_PER_ROUND)),
+    ]);
   }
   return pausesIn(ctx, sent);
 }
 
 /**
- * Whether a node stands still for moments, while others, watched at the same time, do not: a garbage collection, a processor that is taken away, packets
- * that are lost on the way.
+ * Tests whether a node pauses briefly while other nodes, watched at the same time, do not. Typical causes are garbage collection, CPU
+ * starvation and packet loss.
  *
- * @param controls nodes that responded to everything
+ * @param controls nodes that responded to every request
  */
 export function* judgePauses(
   ctx: CheckContext,
   node: string,
   controls: readonly string[],
-  before: Before,
+  earlierTraffic: EarlierTraffic,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  if (!seemsToPause(undisturbed(yield* watched(ctx, node, before(node)), controls.flatMap(before)))) return undefined;
+  const exchanges = yield* watched(ctx, node, earlierTraffic(node));
+  if (!seemsToPause(undisturbed(exchanges, controls.flatMap(earlierTraffic)))) return undefined;
   if (controls.length === 0) return undefined;
-  const { moments, of, late, longestMs, elsewhere, standsOut } = yield* watchedTogether(ctx, [node, ...controls], before);
+  const { moments, of, late, longestMs, elsewhere, standsOut } = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
   if (!standsOut) return undefined;
   const reason = `${node} was late ${moments} times in ${of} responses, by up to ${longestMs} ms; other nodes ${elsewhere} times`;
   return fail(

@@ -1,51 +1,51 @@
 import type { PatternName } from '../../model/pattern-name.js';
 import type { DeliveryKind } from '../scenarios/delivery.js';
 
-/** What decides which requests of a node fail. */
+/** The factor that determines which requests to a node fail. */
 export type FailurePattern =
-  /* the time: it is gone and comes back */
+  /* Time: the node goes down and comes back. */
   | 'outages'
-  /* the size of the response */
+  /* The size of the response. */
   | 'size'
-  /* how many requests are under way */
+  /* The number of concurrent requests. */
   | 'at-once'
-  /* who of several behind one address takes the connection */
+  /* Which of several worker processes behind one address accepts the connection. */
   | 'workers';
 
-/** In what the processes behind one address differ: their database, their configuration files, or that some of them fail. */
+/** How the workers behind one address differ: in their database, in their configuration files, or in that some of them fail. */
 export type DiffersIn = 'database' | 'configuration' | 'errors';
 
-/** What `node-health` says of a node. */
+/** The result codes and data of the `node-health` check. */
 export interface NodeHealthKind {
-  /** Not one response came in time, whatever was requested; or some did not, at several moments. */
+  /** `too-slow` means that all responses were slow, `pauses` that the node stalled at times, and `delayed` that one kind of read was late. */
   readonly code: 'too-slow' | 'pauses' | 'delayed' | DeliveryKind['code'];
   readonly data: {
-    /** What was requested: the public root stands in for health where nobody is declared who may request that. */
+    /** The requested endpoint. `root` replaces `health` if no declared identity may request that. */
     readonly endpoint: 'health' | 'version' | 'root';
-    /** How many requests (of `connections`: new connections) were lost, and of how many. */
+    /** `lost` out of `of` requests failed. The `connections` test case counts new connections. */
     readonly lost: number;
     readonly of: number;
     readonly pattern: FailurePattern;
-    /** Which responses come late, and the stores that the late request needs. */
+    /** The pattern of the late responses, and the stores that the late request needs. */
     readonly delay: PatternName;
     readonly needs: readonly string[];
     readonly differsIn: DiffersIn;
-    /** How often a node was gone at least, and whether it was back at the end. */
+    /** The minimum number of outages, and whether the node was back at the end of the run. */
     readonly outages: number;
     readonly isBack: boolean;
     /** The largest response that arrived, and the smallest that did not, in bytes. */
     readonly arrivedBytes: number;
     readonly stalledBytes: number;
-    /** What the quickest response took, of the node and of the quickest other one, in milliseconds; of `pauses`: what the slowest took. */
+    /** The fastest response time of this node and of the other nodes. For `pauses`, `ms` is the slowest response time. */
     readonly ms: number;
     readonly othersMs: number;
-    /** How often other nodes paused in the same time. */
+    /** How often other nodes paused in the same period. */
     readonly elsewhere: number;
     /** Only the first response on each connection is slow. */
     readonly onNewConnections: boolean;
     /** Only responses of thousands of bytes are slow. */
     readonly onLongResponses: boolean;
-    /** So many requests at once are served; 0: some are refused that were alone. */
+    /** How many concurrent requests the node serves. It is 0 if the node also rejected requests that were not concurrent. */
     readonly limit: number;
   };
 }

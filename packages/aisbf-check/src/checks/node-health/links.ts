@@ -10,38 +10,41 @@ import { toNode } from '../probes/http.js';
 import { cacheReadIn, lateReadIn, repeatLate } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 
-/** Responses that waited for the same thing come within this time of each other. */
-const TOGETHER_MS = 150;
+/** Responses that waited for the same dependency arrive within this time of each other. */
+const SAME_WAIT_TOLERANCE_MS = 150;
 
 const providerOf = ({ request }: Exchange): string | undefined => request.factors.provider;
 
-/** Chats over several providers were late and ended together, and only here: they waited for something that all chats need. */
-function haveChatsWaited(own: readonly Exchange[], others: readonly Exchange[]): boolean {
-  const isLate = (one: Exchange): boolean =>
+/** True if chats with different providers were late only on this node and ended together, so they waited for a common dependency. */
+function haveChatsWaited(exchanges: readonly Exchange[], others: readonly Exchange[]): boolean {
+  const isLate = (chat: Exchange): boolean =>
     lateAlone(
-      [one],
-      others.filter((other) => providerOf(other) === providerOf(one)),
+      [chat],
+      others.filter((other) => providerOf(other) === providerOf(chat)),
       PAUSE_MS,
     ).length > 0;
-  const late = own.filter((one) => providerOf(one) !== undefined && one.tookMs >= PAUSE_MS && isLate(one));
-  return late.some((one) => late.some((other) => providerOf(other) !== providerOf(one) && Math.abs(other.toMs - one.toMs) < TOGETHER_MS));
+  const late = exchanges.filter((one) => providerOf(one) !== undefined && one.tookMs >= PAUSE_MS && isLate(one));
+  return late.some((one) =>
+    late.some((other) => providerOf(other) !== providerOf(one) && Math.abs(other.toMs - one.toMs) < SAME_WAIT_TOLERANCE_MS),
+  );
 }
 
-/** Whether a node is late with one kind of read that other nodes serve in time, as where its link to a store is slow. */
+/** Tests whether a node is late on one kind of read that other nodes serve in time, as when its link to MySQL or Redis is slow. */
 export function* judgeLinks(
   ctx: CheckContext,
   node: string,
   others: readonly string[],
-  before: (node: string) => readonly Exchange[],
+  earlierTraffic: (node: string) => readonly Exchange[],
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  const own = before(node).filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
-  const elsewhere = others.flatMap(before);
-  const read = lateReadIn(own, elsewhere) ?? (haveChatsWaited(own, elsewhere) ? cacheReadIn(own) : undefined);
-  const delay = read && (yield* repeatLate(ctx, read, others.map(toNode), delayPatternOf));
-  if (read === undefined || delay === undefined) return undefined;
-  const { request } = read;
+  const exchanges = earlierTraffic(node).filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
+  const controlExchanges = others.flatMap(earlierTraffic);
+  const lateRead =
+    lateReadIn(exchanges, controlExchanges) ?? (haveChatsWaited(exchanges, controlExchanges) ? cacheReadIn(exchanges) : undefined);
+  const delay = lateRead && (yield* repeatLate(ctx, lateRead, others.map(toNode), delayPatternOf));
+  if (lateRead === undefined || delay === undefined) return undefined;
+  const { request } = lateRead;
   const needs = [...(needsLookUp(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
   const evidence = delay.late.map(({ key }) => key);
-  const reason = `${request.method} ${request.path} on ${node}, beside ${others.join(' and ')}: ${delay.detail}`;
+  const reason = `${request.method} ${request.path} on ${node}, compared with ${others.join(' and ')}: ${delay.detail}`;
   return fail('delayed', reason, evidence, { delay: delay.pattern, ms: delay.ms, needs });
 }

@@ -6,7 +6,7 @@ import { rerun } from '../../../testing/stored/rerun.js';
 import type { Allowance } from '../../model/effect.js';
 import { nodeHealth } from './check.js';
 
-/** Times in place of the recorded ones: a probe that waits is sent that long after the one before it to its node, all others at once. */
+/** Replaces the recorded times: a probe with a pause is sent that long after the previous one to its node, all others immediately. */
 function paced(takes: (node: string | undefined, atMs: number) => number = () => 5): Edit {
   const ends = new Map<string | undefined, number>();
   return ({ question }) => {
@@ -19,7 +19,7 @@ function paced(takes: (node: string | undefined, atMs: number) => number = () =>
   };
 }
 
-/** What `steady` says of aisbf-1 and aisbf-3. */
+/** Returns the `steady` results of aisbf-1 and aisbf-3. */
 function steadyOf(observeMs: number, allow: readonly Allowance[], edits: readonly Edit[]) {
   const limits = { ...healthy().started.cluster.limits, observeMs };
   const { results } = rerun({ checks: [nodeHealth], cluster: { limits, allow }, edits });
@@ -29,7 +29,7 @@ function steadyOf(observeMs: number, allow: readonly Allowance[], edits: readonl
 describe('a node that is down in the third and fourth second', () => {
   const outage = instead(({ factors }, { atMs }) => factors.node === 'aisbf-3' && atMs >= 2000 && atMs < 4000, unanswered('refused'));
 
-  it('is found by a run that observes it for five', () => {
+  it('is detected by a run that observes it for 5 s', () => {
     expect(steadyOf(5000, ['spends'], [paced(), outage])).toMatchObject([
       { status: 'pass' },
       { status: 'fail', data: { pattern: 'outages', isBack: true } },
@@ -38,21 +38,21 @@ describe('a node that is down in the third and fourth second', () => {
 
   it.each([
     ['ends before that', 1000, ['spends']],
-    ['may only read, and is a quick look', 5000, []],
+    ['may only read and is therefore not extended', 5000, []],
   ] as const)('is not seen by a run that %s', (_, observeMs, allow) => {
     expect(steadyOf(observeMs, allow, [paced(), outage])).toMatchObject([{ status: 'pass' }, { status: 'pass' }]);
   });
 });
 
-describe('standing still for a second and a half every four', () => {
+describe('pausing for 1.5 s every 4 s', () => {
   const pauseAt = (atMs: number): number => Math.max(5, 1500 - ((atMs + 2000) % 4000));
 
-  it('fails a node that does so alone', () => {
+  it('fails a node that is the only one to pause', () => {
     const alone = paced((node, atMs) => (node === 'aisbf-3' ? pauseAt(atMs) : 5));
     expect(steadyOf(10_000, ['spends'], [alone])).toMatchObject([{ status: 'pass' }, { status: 'fail', code: 'pauses' }]);
   });
 
-  it('fails no node if all do', () => {
+  it('fails no node if all of them pause', () => {
     const { results } = rerun({ checks: [nodeHealth], edits: [paced((_, atMs) => pauseAt(atMs))] });
     expect([...results.values()].filter(({ status }) => status !== 'pass')).toEqual([]);
   });

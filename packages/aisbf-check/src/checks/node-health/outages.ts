@@ -4,50 +4,51 @@ import { sampleOf } from '../../patterns/sample.js';
 import { periodsIn, spellsIn } from '../../patterns/spells.js';
 import { isDecidedByKind } from './traffic.js';
 
-/** Nobody was there to take the connection, or it ended with whoever had taken it. */
-const GONE: readonly (string | undefined)[] = ['refused', 'reset', 'closed', 'connect-timeout', 'unreachable'];
+/** These errors mean that no process accepted the connection, or that the process died while it was open. */
+const CONNECTION_FAILURES: readonly (string | undefined)[] = ['refused', 'reset', 'closed', 'connect-timeout', 'unreachable'];
 
-/** So many among so few requests are no outages. */
-const MANY_GROUPS = 4;
+/** Failures that are scattered over this many separate runs of requests are not outages. */
+const MIN_SCATTERED_RUNS = 4;
 
 export interface Outages {
   readonly lost: readonly Exchange[];
-  /** Of how many requests. */
+  /** The total number of requests. `lost` holds those that failed. */
   readonly of: number;
   readonly outages: number;
   readonly isBack: boolean;
 }
 
-/** Something in front of the node got no connection either. */
+/** True for the error page of a proxy that could not connect to the node either. */
 const isGatewayPage = ({ reading }: Exchange): boolean => [502, 503, 504].includes(reading.status ?? 0) && reading.isFromGateway;
 
-const isGone = (sent: Exchange): boolean => GONE.includes(sent.lost) || isGatewayPage(sent);
+const isDown = (sent: Exchange): boolean => CONNECTION_FAILURES.includes(sent.lost) || isGatewayPage(sent);
 
-const isServed = (sent: Exchange): boolean => sent.http !== undefined && !isGone(sent);
+const isServed = (sent: Exchange): boolean => sent.http !== undefined && !isDown(sent);
 
-const samplesOf = (own: readonly Exchange[]) => own.flatMap((sent) => (isGone(sent) || isServed(sent) ? sampleOf(sent, isGone(sent)) : []));
+const samplesOf = (exchanges: readonly Exchange[]) =>
+  exchanges.flatMap((sent) => (isDown(sent) || isServed(sent) ? sampleOf(sent, isDown(sent)) : []));
 
 /**
- * Whether more requests may show what a node does: it was gone, and that it comes and goes by the time is neither shown nor ruled out. One
- * connection that was reset is no reason.
+ * True if more requests could clarify the node's behaviour: it was down, and outages are neither proven nor ruled out, or it has not come
+ * back yet. A single reset connection is not enough.
  */
-export function isUnsettled(own: readonly Exchange[]): boolean {
-  const lost = own.filter(isGone);
-  if (lost.length === 0 || !own.some(isServed) || isDecidedByKind(own, isGone)) return false;
+export function isUnsettled(exchanges: readonly Exchange[]): boolean {
+  const lost = exchanges.filter(isDown);
+  if (lost.length === 0 || !exchanges.some(isServed) || isDecidedByKind(exchanges, isDown)) return false;
   if (lost.length === 1 && lost[0]?.lost !== 'refused') return false;
-  const known = outagesOf(own);
-  return known === undefined ? spellsIn(samplesOf(own)) < MANY_GROUPS : !known.isBack;
+  const known = outagesOf(exchanges);
+  return known === undefined ? spellsIn(samplesOf(exchanges)) < MIN_SCATTERED_RUNS : !known.isBack;
 }
 
 /**
- * The times at which a node was gone; undefined where it never was, or was there in between as chance has it: a node that loses some
- * connections loses them among others that it serves, one that is restarted loses all for a while.
+ * Finds the periods in which a node was down. Returns undefined if there are none or if the failures look random: a flaky node loses some
+ * connections among others that it serves, whereas a restarting node loses all of them for a while.
  */
-export function outagesOf(own: readonly Exchange[]): Outages | undefined {
-  const lost = own.filter(isGone);
-  const successes = own.filter(isServed);
-  if (lost.length === 0 || successes.length === 0 || isDecidedByKind(own, isGone)) return undefined;
-  const samples = samplesOf(own);
+export function outagesOf(exchanges: readonly Exchange[]): Outages | undefined {
+  const lost = exchanges.filter(isDown);
+  const successes = exchanges.filter(isServed);
+  if (lost.length === 0 || successes.length === 0 || isDecidedByKind(exchanges, isDown)) return undefined;
+  const samples = samplesOf(exchanges);
   if (!['outages', 'stopped'].includes(failurePatternOf(samples)?.pattern ?? '')) return undefined;
-  return { lost, of: own.length, outages: periodsIn(samples), isBack: samples.at(-1)?.failed === false };
+  return { lost, of: exchanges.length, outages: periodsIn(samples), isBack: samples.at(-1)?.failed === false };
 }

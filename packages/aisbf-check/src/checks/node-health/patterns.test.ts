@@ -37,26 +37,26 @@ const sentAt = (fromMs: number, { status = 200, body = '{}', lost, tookMs = 5, p
 const every = (count: number, gapMs: number, came: (index: number) => Came | undefined): readonly Exchange[] =>
   Array.from({ length: count }, (_, index) => sentAt(index * gapMs, came(index)));
 
-describe('a node that was gone', () => {
+describe('outage detection', () => {
   const refused = { lost: 'refused' } as const;
 
-  it.each([2, 5])('for %i s at a time came and went', (seconds) => {
+  it.each([2, 5])('reports a node that is down for %i s at a time', (seconds) => {
     const own = every(200, 100, (index) => (Math.floor((index * 100) / (1000 * seconds)) % 3 === 1 ? refused : undefined));
     expect(outagesOf(own)).toMatchObject({ outages: Math.ceil((20 / seconds - 1) / 3), isBack: true });
   });
 
-  it('and did not come back is watched, and so is one that nobody can tell yet', () => {
+  it('keeps watching a node that has not come back or whose pattern is still unclear', () => {
     expect(isUnsettled(every(50, 100, (index) => (index > 40 ? refused : undefined)))).toBe(true);
     expect(isUnsettled(every(50, 100, (index) => (index === 40 ? refused : undefined)))).toBe(true);
   });
 
-  it.each([3, 5])('on every %i. connection loses connections, and is not watched for it', (k) => {
+  it.each([3, 5])('does not treat the loss of 1 connection in %i as an outage, and stops watching', (k) => {
     const own = every(60, 100, (index) => (index % k === 0 ? { lost: 'reset' } : undefined));
     expect(outagesOf(own)).toBeUndefined();
     expect(isUnsettled(own)).toBe(false);
   });
 
-  it('once, by a reset, has no pattern and is not watched', () => {
+  it('ignores a single reset connection', () => {
     const own = every(60, 100, (index) => (index === 7 ? { lost: 'reset' } : undefined));
     expect([outagesOf(own), isUnsettled(own)]).toEqual([undefined, false]);
   });
@@ -66,17 +66,17 @@ describe('a proxy that rejects one kind of request', () => {
   const page = { status: 503, body: 'Down for maintenance' };
   const own = every(60, 100, (index) => (index % 3 === 0 ? { ...page, path: '/api/u/ada/models' } : undefined));
 
-  it('is no outage, no limit of requests at once, and nothing to wait for', () => {
+  it('is neither an outage nor a concurrency limit, and is not watched', () => {
     expect([outagesOf(own), refusalsOf(own), isUnsettled(own)]).toEqual([undefined, undefined, false]);
   });
 
-  it('is one where the same requests are served at other times', () => {
+  it('counts as a failure pattern if the same requests are served at other times', () => {
     const alike = every(60, 100, (index) => (index % 3 === 0 ? page : undefined));
     expect(refusalsOf(alike)).toMatchObject({ limit: 0 });
   });
 });
 
-describe('responses that never arrive', () => {
+describe('size-dependent response loss', () => {
   const lengthOf = (index: number): number => [80, 230, 700, 2800, 9000][index % 5] ?? 0;
   const pathOf = (index: number): string => `/${lengthOf(index)}`;
   const elsewhere = every(5, 10, (index) => ({ path: pathOf(index), body: 'x'.repeat(lengthOf(index)) }));
@@ -92,7 +92,7 @@ describe('responses that never arrive', () => {
     [600, 230, 700],
     [2000, 700, 2800],
     [8000, 2800, 9000],
-  ])('above %i bytes', (limit, arrivedBytes, stalledBytes) => {
+  ])('is detected above %i bytes', (limit, arrivedBytes, stalledBytes) => {
     expect(
       stalledOf(
         losing((length) => length > limit),
@@ -101,7 +101,7 @@ describe('responses that never arrive', () => {
     ).toMatchObject({ arrivedBytes, stalledBytes });
   });
 
-  it('but are cut are lost by their length as well', () => {
+  it('is also detected if responses are truncated', () => {
     const own = losing(() => false).map((sent) => {
       const { http } = sent;
       return http === undefined || http.body.length < 1000 ? sent : { ...sent, http: { ...http, incomplete: true } };
@@ -109,20 +109,17 @@ describe('responses that never arrive', () => {
     expect(stalledOf(own, lengths)).toMatchObject({ arrivedBytes: 700, stalledBytes: 2800 });
   });
 
-  it.each(['refused', 'reset'] as const)(
-    'while their node is down early in a run, with connections %s, have no pattern of length',
-    (lost) => {
-      const isDown = (index: number): boolean => index > 1 && index < 12;
-      const own = every(20, 10, (index) => ({
-        path: '/230',
-        body: 'x'.repeat(230),
-        ...(isDown(index) ? { lost: index < 5 ? 'reset' : lost } : {}),
-      }));
-      expect(stalledOf(own, lengths)).toBeUndefined();
-    },
-  );
+  it.each(['refused', 'reset'] as const)('is not reported if the node is down early in the run, with connections %s', (lost) => {
+    const isDown = (index: number): boolean => index > 1 && index < 12;
+    const own = every(20, 10, (index) => ({
+      path: '/230',
+      body: 'x'.repeat(230),
+      ...(isDown(index) ? { lost: index < 5 ? 'reset' : lost } : {}),
+    }));
+    expect(stalledOf(own, lengths)).toBeUndefined();
+  });
 
-  it('although they are shorter than their headers have no pattern of length: a node that waits for its store loses them', () => {
+  it('is not reported for bodies shorter than their headers, which a node loses while it waits for its store', () => {
     expect(
       stalledOf(
         losing((length) => length !== 230),
@@ -131,7 +128,7 @@ describe('responses that never arrive', () => {
     ).toBeUndefined();
   });
 
-  it('whatever their length have no pattern of length', () => {
+  it('is not reported if responses of any size are lost', () => {
     expect(
       stalledOf(
         losing((_, index) => index % 3 === 0),
@@ -147,39 +144,39 @@ describe('responses that never arrive', () => {
   });
 });
 
-describe('503 of something too busy', () => {
+describe('a 503 for overload', () => {
   const busy = { status: 503, body: 'Service Unavailable', tookMs: 1 };
 
-  it.each([1, 2, 3])('beyond %i at once', (limit) => {
+  it.each([1, 2, 3])('reveals a limit of %i concurrent requests', (limit) => {
     const waves = Array.from({ length: 20 }, (_, wave) =>
       Array.from({ length: 1 + (wave % 4) }, (__, at) => sentAt(wave * 100 + at, at >= limit ? busy : { tookMs: 40 })),
     );
     expect(refusalsOf(waves.flat())).toMatchObject({ limit });
   });
 
-  it('also for requests that are alone does not depend on their number', () => {
+  it('reveals no limit if single requests get it too', () => {
     expect(refusalsOf(every(40, 100, (index) => (index % 4 === 0 ? busy : undefined)))).toMatchObject({ limit: 0 });
   });
 
-  it('in the words of a node is a provider that is unavailable', () => {
+  it("is ignored in AISBF's own format, which means that a provider is unavailable", () => {
     const own = every(40, 100, (index) => (index % 4 === 0 ? { status: 503, body: '{"detail":"Provider"}' } : undefined));
     expect(refusalsOf(own)).toBeUndefined();
   });
 });
 
-describe('equal requests', () => {
+describe('identical requests', () => {
   const fails = { status: 500, body: 'Internal Server Error' };
   const failing = every(24, 10, (index) => (index % 4 === 0 ? fails : undefined)).map((sent) => ({
     ...sent,
     request: { ...sent.request, fresh: true },
   }));
 
-  it('that end in an error in turns show a worker that fails, unless other nodes have errors too', () => {
+  it('reveal a failing worker if they fail alternately, unless other nodes have errors too', () => {
     expect(dividedOver(ctx, failing)).toMatchObject({ differsIn: 'errors', of: 24 });
     expect(dividedOver(ctx, failing, hasErrors(failing))).toBeUndefined();
   });
 
-  it('that always end in an error beside others that never do show nothing of workers', () => {
+  it('reveal nothing about workers if they always fail while others never do', () => {
     const own = every(24, 10, (index) => (index % 2 === 0 ? { ...fails, path: '/api/u/alice/none/models' } : undefined));
     expect(
       dividedOver(
@@ -189,17 +186,17 @@ describe('equal requests', () => {
     ).toBeUndefined();
   });
 
-  it('that get another list of providers in turns show a worker with other files', () => {
+  it('reveal a worker with other configuration files if their provider lists alternate', () => {
     const own = every(12, 10, (index) => ({ body: `{"providers":["alpha"${index % 4 === 0 ? '' : ',"beta"'}]}` }));
     expect(dividedOver(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 12 });
   });
 });
 
-describe("a user's token", () => {
+describe('a token', () => {
   const unknown = { as: 'alice', status: 403, body: '{"error":"Invalid authentication token"}' };
   const known = { as: 'alice', status: 400, body: '{"detail":"Invalid config type."}' };
 
-  it.each([2, 3, 8])('that every %i. connection does not know is known to some workers only', (k) => {
+  it.each([2, 3, 8])('that is unknown on 1 connection in %i reveals workers with another database', (k) => {
     expect(
       dividedOver(
         ctx,
@@ -208,12 +205,12 @@ describe("a user's token", () => {
     ).toMatchObject({ differsIn: 'database', of: 24 });
   });
 
-  it('that belongs to all is unknown to workers with other files', () => {
+  it('that is global and sometimes unknown reveals workers with other configuration files', () => {
     const own = every(24, 10, (index) => ({ ...(index % 3 === 0 ? unknown : { status: 200 }), as: 'ops' }));
     expect(dividedOver(ctx, own)).toMatchObject({ differsIn: 'configuration', of: 24 });
   });
 
-  it('that is never known, among others that always are, is no matter of workers', () => {
+  it('that is always unknown, while others are always known, reveals nothing about workers', () => {
     expect(
       dividedOver(
         ctx,
@@ -222,7 +219,7 @@ describe("a user's token", () => {
     ).toBeUndefined();
   });
 
-  it('that was revoked meanwhile is no matter of workers', () => {
+  it('that was revoked during the run reveals nothing about workers', () => {
     expect(
       dividedOver(
         ctx,
@@ -232,10 +229,10 @@ describe("a user's token", () => {
   });
 });
 
-describe('a node is slow as a whole', () => {
+describe('a node counts as slow', () => {
   const responses = (ms: number, count = 6): readonly Exchange[] => every(count, 10, () => ({ tookMs: ms }));
 
-  it('where its quickest response takes 200 ms, and many times as long as that of another node', () => {
+  it('if its fastest response takes 200 ms and many times as long as that of another node', () => {
     expect(slownessOf(responses(200), [...responses(180), ...responses(20)])).toMatchObject({ ms: 200, othersMs: 20, of: 6 });
   });
 
@@ -244,25 +241,25 @@ describe('a node is slow as a whole', () => {
     ['all nodes are slow', responses(1200), [responses(900)]],
     ['there is no other node', responses(1200), []],
     ['few responses came', responses(1200, 5), [responses(20)]],
-  ])('and not where %s', (_, own, others) => {
+  ])('but not if %s', (_, own, others) => {
     expect(slownessOf(own, others.flat())).toBeUndefined();
   });
 });
 
-describe('a narrow link', () => {
+describe('a link with low bandwidth', () => {
   const long = (tookMs: number): readonly Exchange[] =>
     every(3, 10, () => ({ tookMs, body: JSON.stringify({ detail: 'x'.repeat(9000) }) }));
   const underWay = (ms: number): readonly Exchange[] => long(5).map((sent) => ({ ...sent, toMs: sent.toMs + ms }));
 
-  it('keeps every long response under way for longer than another node does', () => {
+  it('is detected if every long response transfers more slowly than from another node', () => {
     expect(slowTransferOf(underWay(2300), [underWay(4)])).toMatchObject({ ms: 2300, othersMs: 4 });
   });
 
   it.each([
-    ['one arrives at once', [...underWay(2300), ...underWay(50)], [underWay(4)]],
-    ['all nodes are as far away', underWay(2300), [underWay(1900)]],
-    ['no other node sent a long one', underWay(2300), [every(5, 10, () => undefined)]],
-  ])('is not seen where %s', (_, own, others) => {
+    ['one long response arrives immediately', [...underWay(2300), ...underWay(50)], [underWay(4)]],
+    ['all nodes are equally slow', underWay(2300), [underWay(1900)]],
+    ['no other node sent a long response', underWay(2300), [every(5, 10, () => undefined)]],
+  ])('is not reported if %s', (_, own, others) => {
     expect(slowTransferOf(own, others)).toBeUndefined();
   });
 });

@@ -2,10 +2,10 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { bodyBytes } from '../../contracts/http-response.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** Headers differ from one response to the next, and count on the way as the body does. */
+/** Headers vary in size and are transmitted like the body, so size comparisons allow this margin. */
 const HEADER_BYTES = 300;
-/** One request may hang for reasons of its own. */
-const MIN = 2;
+/** A single request may hang for unrelated reasons. */
+const MIN_STALLED_RESPONSES = 2;
 
 export interface Stalled {
   readonly lost: readonly Exchange[];
@@ -13,56 +13,60 @@ export interface Stalled {
   readonly stalledBytes: number;
 }
 
-/** Nothing more came, or the connection ended in the middle. */
-const BROKEN: readonly (string | undefined)[] = ['headers-timeout', 'body-timeout', 'reset', 'closed'];
+/** These errors mean that the response stalled or that the connection ended midway. */
+const TRANSFER_FAILURES: readonly (string | undefined)[] = ['headers-timeout', 'body-timeout', 'reset', 'closed'];
 
-const isBroken = ({ lost, http }: Exchange): boolean => BROKEN.includes(lost) || http?.incomplete === true;
+const isBroken = ({ lost, http }: Exchange): boolean => TRANSFER_FAILURES.includes(lost) || http?.incomplete === true;
 
-/** The same request on every node; chats differ in their prompts only. */
-function nameOf({ method, path, bearer, chat, body }: HttpRequest): string {
+/** Returns a key that is equal for the same request on different nodes. It ignores chat prompts, which differ between nodes. */
+function requestKind({ method, path, bearer, chat, body }: HttpRequest): string {
   const kilobytes = body === undefined ? 0 : Math.floor(JSON.stringify(body).length / 1024);
   return JSON.stringify([method, path, bearer, chat?.kind, chat?.providers, chat?.stream, kilobytes]);
 }
 
 const bytesOf = ({ http }: Exchange): number => (http === undefined || http.incomplete === true ? 0 : bodyBytes(http));
 
-/** How long the responses to each request are where they arrive. */
+/** Returns the largest complete response size for each kind of request, over all nodes. */
 export function lengthsOf(traffic: Iterable<readonly Exchange[]>): ReadonlyMap<string, number> {
   const lengths = new Map<string, number>();
-  for (const own of traffic) {
-    for (const sent of own) {
+  for (const exchanges of traffic) {
+    for (const sent of exchanges) {
       if (sent.http === undefined || sent.http.incomplete === true || sent.http.status >= 500) continue;
-      const name = nameOf(sent.request);
+      const name = requestKind(sent.request);
       lengths.set(name, Math.max(lengths.get(name) ?? 0, bytesOf(sent)));
     }
   }
   return lengths;
 }
 
-/** The same, with a request of which it is known how long its response is at least. */
+/** Adds a known minimum response size for a request, unless a size was measured for it. */
 export const withLeast = (lengths: ReadonlyMap<string, number>, request: HttpRequest, bytes: number): ReadonlyMap<string, number> =>
-  new Map([[nameOf(request), bytes], ...lengths]);
+  new Map([[requestKind(request), bytes], ...lengths]);
 
-/** Whether it is the length that decides: connections are accepted, and most of what is lost never arrives at any other time either. */
-function hasLength(own: readonly Exchange[], hung: readonly Exchange[]): boolean {
-  if (own.some(({ lost }) => lost === 'refused')) return false;
-  const arrived = new Set(own.filter((sent) => bytesOf(sent) > 0).map(({ request }) => nameOf(request)));
-  return hung.filter(({ request }) => arrived.has(nameOf(request))).length <= hung.length / 2;
+/** True if size can explain the failures: no connection was refused, and at least half of the failed requests never succeeded. */
+function isExplainedBySize(exchanges: readonly Exchange[], hung: readonly Exchange[]): boolean {
+  if (exchanges.some(({ lost }) => lost === 'refused')) return false;
+  const arrived = new Set(exchanges.filter((sent) => bytesOf(sent) > 0).map(({ request }) => requestKind(request)));
+  return hung.filter(({ request }) => arrived.has(requestKind(request))).length <= hung.length / 2;
 }
 
 /**
- * Responses of a node that never arrive whole, where each is longer than all that do: the length is what they have in common. Undefined where
- * some of them are short, where the same ones arrive at other times, and where there is one only.
- * @param lengths how long the same responses are on nodes from which they arrive
+ * Detects a node whose large responses are lost or truncated while all smaller ones arrive. Returns undefined if short responses fail too,
+ * if the same responses arrive at other times, or if too few failed.
+ * @param lengths the expected response sizes, from {@link responseSizesOf}
  */
-export function stalledOf(own: readonly Exchange[], lengths: ReadonlyMap<string, number>, fewest = MIN): Stalled | undefined {
-  const hung = own.filter(isBroken);
-  const expected = hung.flatMap(({ request }) => lengths.get(nameOf(request)) ?? []);
-  const arrivedBytes = Math.max(0, ...own.map(bytesOf));
+export function stalledOf(
+  exchanges: readonly Exchange[],
+  lengths: ReadonlyMap<string, number>,
+  minStalled = MIN_STALLED_RESPONSES,
+): Stalled | undefined {
+  const hung = exchanges.filter(isBroken);
+  const expected = hung.flatMap(({ request }) => lengths.get(requestKind(request)) ?? []);
+  const arrivedBytes = Math.max(0, ...exchanges.map(bytesOf));
   const stalledBytes = Math.min(...expected);
-  if (expected.length < fewest || arrivedBytes === 0) return undefined;
-  // Of responses shorter than their headers, the length decides nothing.
+  if (expected.length < minStalled || arrivedBytes === 0) return undefined;
+  // Size cannot be the cause if the body is shorter than the headers, or clearly shorter than a response that arrived.
   if (stalledBytes < HEADER_BYTES || stalledBytes <= arrivedBytes - HEADER_BYTES) return undefined;
-  if (!hasLength(own, hung)) return undefined;
+  if (!isExplainedBySize(exchanges, hung)) return undefined;
   return { lost: hung, arrivedBytes, stalledBytes };
 }

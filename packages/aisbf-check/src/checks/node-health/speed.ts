@@ -13,36 +13,30 @@ type Traffic = ReadonlyMap<string, readonly Exchange[]>;
 
 export const SPEED_REQUESTS = 2;
 
-/** How long a chat takes is its provider's matter. */
+/** Chats are excluded, because their duration depends on the provider. */
 const isTimed = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
 
-function slowResult(node: string, own: readonly Exchange[], byNode: Traffic): Result | undefined {
-  const responses = own.filter(isTimed);
-  const first = responses.filter(({ request }) => request.fresh);
-  // Saves a look at all others for each node of a large cluster.
-  if (first.some(({ tookMs }) => tookMs < SLOW_MS)) return undefined;
+function slowResult(node: string, exchanges: readonly Exchange[], byNode: Traffic): Result | undefined {
+  const responses = exchanges.filter(isTimed);
+  const onNewConnections = responses.filter(({ request }) => request.fresh);
+  // This early exit avoids scanning the traffic of all other nodes for each node of a large cluster.
+  if (onNewConnections.some(({ tookMs }) => tookMs < SLOW_MS)) return undefined;
   const others = [...byNode].flatMap(([other, sent]) => (other === node ? [] : sent.filter(isTimed)));
-  // Reads on new connections are compared with reads: it may be only they that are slow.
-  const whole = slownessOf(
-    responses.filter(({ request }) => request.method === 'GET'),
-    others,
-  );
-  const found =
-    whole ??
-    slownessOf(
-      first,
-      others.filter(({ request }) => request.fresh),
-    );
-  if (found === undefined) return undefined;
-  const { quickest, of, ms, othersMs } = found;
-  const where = whole === undefined ? ' on new connections' : '';
-  const reason = `the quickest of ${of} responses of ${node}${where} took ${ms} ms; another node responds within ${othersMs} ms`;
+  // First all reads are compared, and then only new connections, because connecting may be the only slow step.
+  const reads = responses.filter(({ request }) => request.method === 'GET');
+  const othersOnNewConnections = others.filter(({ request }) => request.fresh);
+  const generalSlowness = slownessOf(reads, others);
+  const slowness = generalSlowness ?? slownessOf(onNewConnections, othersOnNewConnections);
+  if (slowness === undefined) return undefined;
+  const { quickest, of, ms, othersMs } = slowness;
+  const scopeText = generalSlowness === undefined ? ' on new connections' : '';
+  const reason = `the quickest of ${of} responses of ${node}${scopeText} took ${ms} ms; another node responds within ${othersMs} ms`;
   const data = {
     ms,
     othersMs,
     failed: of,
     of,
-    ...(whole === undefined ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {}),
+    ...(generalSlowness === undefined ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {}),
   };
   return fail(
     'too-slow',
@@ -52,12 +46,12 @@ function slowResult(node: string, own: readonly Exchange[], byNode: Traffic): Re
   );
 }
 
-/** Whether a node delays every response, or the first on each connection. One that seems to is probed again when the rush of the run is over. */
-export function* judgeSpeed(ctx: CheckContext, node: string, own: readonly Exchange[], byNode: Traffic): Judging<Result | undefined> {
-  if (slowResult(node, own, byNode) === undefined) return undefined;
+/** Tests whether a node delays every response, or the first on each connection. A suspect is probed again after the run's main load. */
+export function* judgeSpeed(ctx: CheckContext, node: string, exchanges: readonly Exchange[], byNode: Traffic): Judging<Result | undefined> {
+  if (slowResult(node, exchanges, byNode) === undefined) return undefined;
   const { path } = ctx.contract.endpoints.root;
-  const again = Array.from({ length: SPEED_REQUESTS }, (_, nth) =>
+  const confirmations = Array.from({ length: SPEED_REQUESTS }, (_, nth) =>
     getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true }),
   );
-  return slowResult(node, [...own, ...nodeExchanges(yield* observeAll(again))], byNode);
+  return slowResult(node, [...exchanges, ...nodeExchanges(yield* observeAll(confirmations))], byNode);
 }

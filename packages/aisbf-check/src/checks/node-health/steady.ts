@@ -26,13 +26,13 @@ import { slowTransferOf } from './transfer.js';
 import { watched, watches } from './watch.js';
 import { dividedOver, hasErrors } from './workers.js';
 
-/** Of so many new connections one in eight that ends elsewhere is missed in one run of five. */
+/** With 12 connections, a bad worker that takes 1 connection in 8 is missed in 20% of runs. */
 export const WORKER_CONNECTIONS = 12;
 const LONG_RESPONSES = 2;
 
 type Result = TestResult<NodeHealthKind>;
 
-/** A user's token, looked up on connections of their own: each may end with another worker. Each gets a 400, which guards count. */
+/** Returns token lookups on separate connections, to reach different workers. They are sent late, because rate limiters count their 400s. */
 function lookups(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const [user] = userIdentities(ctx.cluster);
   if (user?.username === undefined) return [];
@@ -44,47 +44,56 @@ function lookups(ctx: CheckContext, node: string): readonly HttpRequest[] {
   }));
 }
 
-/** Undefined where nobody is declared who may chat. */
+/** Returns a request with a long response, or undefined if no declared identity may chat. */
 function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest | undefined {
-  const [who] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
-  if (who === undefined) return undefined;
-  return longResponse(toNode(node), asIdentity(who.id), ctx.contract.chatPath(who.username), PADDING_BYTES, nth);
+  const [identity] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
+  if (identity === undefined) return undefined;
+  return longResponse(toNode(node), asIdentity(identity.id), ctx.contract.chatPath(identity.username), PADDING_BYTES, nth);
 }
 
-const repeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
+const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
 
-/** What all checks sent, once they are done. */
-const traffic = shared(
+/** Waits for all other checks and indexes their traffic. The test cases of all nodes share the result. */
+const runTraffic = shared(
   () => '',
   function* (ctx, _: undefined) {
     const observations = [...(yield* afterAll()).all()];
     const byNode = trafficOf(observations);
-    const failing = new Set([...byNode].flatMap(([node, own]) => (hasErrors(own) ? [node] : [])));
+    // `failing` holds the nodes on which identical requests fail intermittently with a server error.
+    const failing = new Set([...byNode].flatMap(([node, exchanges]) => (hasErrors(exchanges) ? [node] : [])));
     const all = [...byNode.values()].flat();
     const direct = observations.filter(({ question }) => question.factors.entry === 'direct');
     const series = all.some(({ http }) => (http?.status ?? 500) >= 500) ? seriesOf(direct, ctx.cluster) : [];
+    // `troubled` holds the request series with failures that are not specific to a provider.
     const troubled = series.filter(({ site, samples }) => site[1]?.kind !== 'provider' && samples.some(({ failed }) => failed));
-    const well = [...byNode].flatMap(([node, own]) => (!failing.has(node) && own.every(({ http }) => http !== undefined) ? node : []));
+    // `well` holds the nodes that responded to every request and are not failing.
+    const well = [...byNode].flatMap(([node, exchanges]) =>
+      !failing.has(node) && exchanges.every(({ http }) => http !== undefined) ? node : [],
+    );
     return { observations, byNode, lengths: lengthsOf(byNode.values()), failing, all, troubled, well: new Set(well) };
   },
 );
 
 const keysOf = (sent: readonly Exchange[]): readonly string[] => sent.map(({ request }) => request.key);
 
+/** Tests whether the node loses responses above a certain size. A single lost response is confirmed with more long ones. */
 function* judgeSizes(
   ctx: CheckContext,
   node: string,
-  known: ReadonlyMap<string, number>,
-  own: readonly Exchange[],
+  measuredSizes: ReadonlyMap<string, number>,
+  exchanges: readonly Exchange[],
 ): Judging<Result | undefined> {
   const long = longRequest(ctx, node);
-  const lengths = long === undefined ? known : withLeast(known, long, 2 * PADDING_BYTES);
-  const isLikely = stalledOf(own, lengths, 1) !== undefined && stalledOf(own, lengths) === undefined;
-  const stalled = stalledOf(isLikely ? [...own, ...nodeExchanges(yield* observeAll(repeats(ctx, node)))] : own, lengths);
+  const lengths = long === undefined ? measuredSizes : withLeast(measuredSizes, long, 2 * PADDING_BYTES);
+  const needsConfirmation = stalledOf(exchanges, lengths, 1) !== undefined && stalledOf(exchanges, lengths) === undefined;
+  const stalled = stalledOf(
+    needsConfirmation ? [...exchanges, ...nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)))] : exchanges,
+    lengths,
+  );
   if (stalled === undefined) return undefined;
   const { lost, arrivedBytes, stalledBytes } = stalled;
-  const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes did`;
+  const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',
@@ -92,32 +101,32 @@ function* judgeSizes(
     arrivedBytes,
     stalledBytes,
     lost: lost.length,
-    of: own.length,
+    of: exchanges.length,
   });
 }
 
-/** One long response may meet a pause, three do not. */
+/** Tests whether the node transfers long responses slowly. One slow transfer may be due to a pause, so it is confirmed with 2 more. */
 function* judgeTransfer(
   ctx: CheckContext,
   node: string,
-  own: readonly Exchange[],
+  exchanges: readonly Exchange[],
   byNode: ReadonlyMap<string, readonly Exchange[]>,
 ): Judging<Result | undefined> {
   const others = [...byNode].flatMap(([other, sent]) => (other === node ? [] : [sent]));
-  if (slowTransferOf(own, others) === undefined) return undefined;
-  const again = nodeExchanges(yield* observeAll(repeats(ctx, node)));
-  const slow = slowTransferOf([...own, ...again], others);
-  if (slow === undefined || again.length === 0) return undefined;
+  if (slowTransferOf(exchanges, others) === undefined) return undefined;
+  const confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
+  const slow = slowTransferOf([...exchanges, ...confirmations], others);
+  if (slow === undefined || confirmations.length === 0) return undefined;
   const { bytes, ms, othersMs } = slow;
-  const reason = `a response of ${bytes} bytes from ${node} is ${ms} ms under way, from another node ${othersMs} ms`;
-  return fail('too-slow', reason, keysOf(again), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
+  const reason = `a response of ${bytes} bytes takes ${ms} ms to transfer from ${node}, and ${othersMs} ms from another node`;
+  return fail('too-slow', reason, keysOf(confirmations), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
 }
 
 function* judgeOutages(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<Result | undefined> {
   const found = outagesOf(yield* watched(ctx, node, before));
   if (found === undefined) return undefined;
   const { lost, of, outages, isBack } = found;
-  const reason = `${node} was gone ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
+  const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',
@@ -129,82 +138,82 @@ function* judgeOutages(ctx: CheckContext, node: string, before: readonly Exchang
   });
 }
 
-function judgeAtOnce(node: string, own: readonly Exchange[]): Result | undefined {
-  const refusals = refusalsOf(own);
+function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
+  const refusals = refusalsOf(exchanges);
   if (refusals === undefined) return undefined;
   const { lost, of, limit } = refusals;
-  const when = limit === 0 ? '' : ` while ${limit} others or more were under way, and none with fewer`;
+  const when = limit === 0 ? '' : ` while ${limit} or more others were in flight, and none with fewer`;
   const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of } as const;
   return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${of} requests${when}`, keysOf(lost), data);
 }
 
-function judgeWorkers(ctx: CheckContext, node: string, own: readonly Exchange[], othersFail: boolean): Result | undefined {
-  const divided = dividedOver(ctx, own, othersFail);
-  if (divided === undefined) return undefined;
-  const { differsIn, lost, of } = divided;
+function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], othersFail: boolean): Result | undefined {
+  const disagreement = dividedOver(ctx, exchanges, othersFail);
+  if (disagreement === undefined) return undefined;
+  const { differsIn, lost, of } = disagreement;
   const reason = `${node} responded to ${lost.length} of ${of} requests differently than to identical ones`;
   const data = { pattern: 'workers', differsIn, lost: lost.length, of } as const;
   if (differsIn === 'errors') return fail('unexpected-status', reason, keysOf(lost), { ...data, status: lost[0]?.http?.status ?? 500 });
   return fail('refused', reason, keysOf(lost), { ...data, refusal: 'unknown-token' });
 }
 
-/** What is repeated for the whole cluster belongs to the test case of its first node. */
-const isFirst = ({ cluster }: CheckContext, node: string): boolean => probedNodes(cluster)[0]?.id === node;
+/** Follow-up requests for the whole cluster are assigned to the test case of the first node. */
+const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probedNodes(cluster)[0]?.id === node;
 
 /**
- * Whether a node treats equal requests alike, whenever they come, however long the response is, however many there are at once and whoever at
- * its address takes them: judged over all that every check sent there.
+ * Tests whether a node treats identical requests alike, regardless of time, response size, concurrency and worker process. It evaluates
+ * the traffic that all checks sent to the node, and reports the first pattern that it finds.
  */
 export function* judgeSteady(ctx: CheckContext, node: string): Judging<Result> {
   yield* observeAll([...lookups(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
   const roots = yield* together(connectionRequests(ctx, node).map((request) => attempt(bodyOf(ctx, request, 'root'))));
-  const { observations, byNode, lengths, failing, all, troubled, well } = yield* traffic(ctx, undefined);
-  const before = (one: string): readonly Exchange[] => byNode.get(one) ?? [];
-  const own = before(node);
-  // A node that does not respond to everything is late for a reason of its own.
+  const { observations, byNode, lengths, failing, all, troubled, well } = yield* runTraffic(ctx, undefined);
+  const earlierTraffic = (nodeId: string): readonly Exchange[] => byNode.get(nodeId) ?? [];
+  const exchanges = earlierTraffic(node);
+  // A node that failed some requests may be late for its own reasons, so it is not used as a control.
   const controls = probedNodes(ctx.cluster)
     .flatMap(({ id }) => (id !== node && well.has(id) ? id : []))
     .slice(0, MAX_OTHERS);
-  const trouble = troubled.find(({ site: [{ kind, id }] }) => kind === 'node' && id === node);
-  // Nodes that stand still for a provider delay every request, so minutes of watching would show nothing about this node.
+  const failedSeries = troubled.find(({ site: [{ kind, id }] }) => kind === 'node' && id === node);
+  // Nodes that block on a provider delay every request, so even minutes of watching would show nothing about this node.
   const mayTimeReads = !severalNodesStoodStill(observations);
-  function* asWhole(): Judging<Result | undefined> {
+  function* judgeWholeNode(): Judging<Result | undefined> {
     return (
-      (yield* judgeOutages(ctx, node, own)) ??
-      judgeAtOnce(node, own) ??
-      judgeWorkers(ctx, node, own, failing.size > (failing.has(node) ? 1 : 0)) ??
+      (yield* judgeOutages(ctx, node, exchanges)) ??
+      judgeOverload(node, exchanges) ??
+      judgeWorkers(ctx, node, exchanges, failing.size > (failing.has(node) ? 1 : 0)) ??
       (yield* judgeDelivery(ctx, toNode(node))) ??
-      (well.has(node) && mayTimeReads ? yield* judgePauses(ctx, node, controls, before) : undefined)
+      (well.has(node) && mayTimeReads ? yield* judgePauses(ctx, node, controls, earlierTraffic) : undefined)
     );
   }
-  function* byOneRead(): Judging<Result | undefined> {
-    if (trouble === undefined) return mayTimeReads ? yield* judgeLinks(ctx, node, controls, before) : undefined;
-    yield* repeatFailed(ctx, toNode(node), trouble.samples, all);
+  function* judgeSingleRead(): Judging<Result | undefined> {
+    if (failedSeries === undefined) return mayTimeReads ? yield* judgeLinks(ctx, node, controls, earlierTraffic) : undefined;
+    yield* repeatFailed(ctx, toNode(node), failedSeries.samples, all);
     return undefined;
   }
-  function* withControls(): Judging<undefined> {
-    if (isFirst(ctx, node)) yield* repeatCalls(ctx, observations);
+  function* repeatClusterCalls(): Judging<undefined> {
+    if (isFirstNode(ctx, node)) yield* repeatCalls(ctx, observations);
     return undefined;
   }
-  const found =
-    (yield* judgeSizes(ctx, node, lengths, own)) ??
-    ((refusalsOf(own)?.limit ?? 0) > 0 ? judgeAtOnce(node, own) : undefined) ??
-    (yield* judgeSpeed(ctx, node, own, byNode)) ??
-    (yield* judgeTransfer(ctx, node, own, byNode)) ??
-    (yield* together([asWhole(), byOneRead(), withControls()])).find((one) => one !== undefined);
-  if (found !== undefined) return found;
-  const good = roots.find((one) => one.kind === 'value');
-  if (good === undefined || own.some(({ lost }) => lost !== undefined)) {
-    const reason = `what ${node} did not respond to has no pattern of time, size or number`;
+  const failure =
+    (yield* judgeSizes(ctx, node, lengths, exchanges)) ??
+    ((refusalsOf(exchanges)?.limit ?? 0) > 0 ? judgeOverload(node, exchanges) : undefined) ??
+    (yield* judgeSpeed(ctx, node, exchanges, byNode)) ??
+    (yield* judgeTransfer(ctx, node, exchanges, byNode)) ??
+    (yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()])).find((one) => one !== undefined);
+  if (failure !== undefined) return failure;
+  const successfulRoot = roots.find((one) => one.kind === 'value');
+  if (successfulRoot === undefined || exchanges.some(({ lost }) => lost !== undefined)) {
+    const reason = `the failed requests to ${node} do not correlate with time, size or concurrency`;
     return notApplicable('inconclusive', reason, [], { because: 'no-pattern' });
   }
-  return pass(`${node} responded alike to ${own.length} requests`, good.value.evidence, { of: own.length });
+  return pass(`${node} responded alike to ${exchanges.length} requests`, successfulRoot.value.evidence, { of: exchanges.length });
 }
 
 export const steadyCompletions = (ctx: CheckContext, node: string): number =>
-  isFirst(ctx, node) && ctx.cluster.routes.length > 0 ? mostCalls(ctx) : 0;
+  isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? mostCalls(ctx) : 0;
 
-/** The most requests that are sent for one node. */
+/** Returns the maximum number of requests for one node. */
 export const steadyRequests = (ctx: CheckContext, node: string): number =>
   steadyCompletions(ctx, node) +
   lookups(ctx, node).length +

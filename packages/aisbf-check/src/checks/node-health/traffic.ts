@@ -4,34 +4,34 @@ import type { Observation } from '../../model/observation.js';
 import { pathRoot } from '../../model/path-root.js';
 import { saysNothing } from '../../patterns/series.js';
 
-/** The requests among these that show something of the node that they were sent to. */
+/** Returns the direct requests to nodes whose outcome says something about the node. */
 export const nodeExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
   httpExchanges(observations).filter((one) => one.request.to.kind === 'node' && !saysNothing(one));
 
-/** All that was sent to each node, in the order in which it was sent. */
+/** Groups the requests by node, in sending order. */
 export function trafficOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {
   const byNode = new Map<string, Exchange[]>();
   for (const exchange of nodeExchanges(observations)) {
     const node = destinationName(exchange.request.to);
-    const own = byNode.get(node);
-    if (own === undefined) byNode.set(node, [exchange]);
-    else own.push(exchange);
+    const exchanges = byNode.get(node);
+    if (exchanges === undefined) byNode.set(node, [exchange]);
+    else exchanges.push(exchange);
   }
-  for (const own of byNode.values()) own.sort((a, b) => a.fromMs - b.fromMs);
+  for (const exchanges of byNode.values()) exchanges.sort((a, b) => a.fromMs - b.fromMs);
   return byNode;
 }
 
-/** `POST /api/v1`: what is requested, without its details. */
+/** Returns the method and the start of the path, such as `POST /api/v1`. */
 const kindOf = ({ request: { method, path } }: Exchange): string => `${method} ${pathRoot(path)}`;
 
 /**
- * Whether what is requested decides which requests fail, and neither the time nor their number: nothing of the kinds that failed was ever served, while
- * others were in between.
+ * True if the failures depend on the kind of request rather than on time or load: no request of a failing kind ever succeeded, while other
+ * kinds succeeded between the failures.
  */
-export function isDecidedByKind(own: readonly Exchange[], fails: (sent: Exchange) => boolean): boolean {
-  const served = new Set(own.filter((sent) => sent.http !== undefined && !fails(sent)).map(kindOf));
-  if (own.some((sent) => fails(sent) && served.has(kindOf(sent)))) return false;
-  const first = own.findIndex(fails);
-  const last = own.findLastIndex(fails);
-  return own.slice(first, last).some((sent) => sent.http !== undefined && !fails(sent));
+export function isDecidedByKind(exchanges: readonly Exchange[], fails: (sent: Exchange) => boolean): boolean {
+  const served = new Set(exchanges.filter((sent) => sent.http !== undefined && !fails(sent)).map(kindOf));
+  if (exchanges.some((sent) => fails(sent) && served.has(kindOf(sent)))) return false;
+  const first = exchanges.findIndex(fails);
+  const last = exchanges.findLastIndex(fails);
+  return exchanges.slice(first, last).some((sent) => sent.http !== undefined && !fails(sent));
 }

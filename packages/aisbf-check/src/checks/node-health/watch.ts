@@ -7,12 +7,12 @@ import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { isUnsettled } from './outages.js';
 import { nodeExchanges } from './traffic.js';
 
-/** A node that was gone is watched for ten seconds at most, unless the cluster file wants all of them to be observed for longer. */
+/** A node that was down is watched for at most 10 s (40 polls), unless `limits.observeMs` is longer. */
 const MIN_WATCHES = 40;
 const WATCH_EVERY_MS = 250;
 const WATCH_LONG_EVERY_MS = 1000;
 
-/** The public root of a node, again and again: what is sent to a node that is watched. */
+/** Returns the series of `GET /` polls for watching a node. */
 export function watches(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const { observeMs } = ctx.cluster.limits;
   const pauseMs = observeMs > MIN_WATCHES * WATCH_EVERY_MS ? WATCH_LONG_EVERY_MS : WATCH_EVERY_MS;
@@ -23,18 +23,20 @@ export function watches(ctx: CheckContext, node: string): readonly HttpRequest[]
 }
 
 /**
- * Whether the run is still too short to see a node that goes down and comes back. A run that may only read is a quick look. A node that failed
- * is watched until it is clear how, however long the run is.
+ * True if the run must go on to catch a node that goes down and comes back. A read-only run is meant to be quick and is not extended.
+ * Neither is a run in which the node has already failed: that node is watched only until the pattern is clear.
  */
-const isTooShort = (ctx: CheckContext, own: readonly Exchange[]): boolean =>
-  allowed(ctx, 'spends') && (own.at(-1)?.toMs ?? 0) < ctx.cluster.limits.observeMs && own.every(({ http }) => http !== undefined);
+const isTooShort = (ctx: CheckContext, exchanges: readonly Exchange[]): boolean =>
+  allowed(ctx, 'spends') &&
+  (exchanges.at(-1)?.toMs ?? 0) < ctx.cluster.limits.observeMs &&
+  exchanges.every(({ http }) => http !== undefined);
 
-/** Looks at a node that was gone until it is clear whether it comes and goes, and at any other for as long as a run has to last. */
+/** Polls a node until its outages are understood and the observation period is over. Returns the earlier and the new requests. */
 export function* watched(ctx: CheckContext, node: string, before: readonly Exchange[]): Judging<readonly Exchange[]> {
-  let own = before;
+  let exchanges = before;
   for (const request of watches(ctx, node)) {
-    if (!isUnsettled(own) && !isTooShort(ctx, own)) break;
-    own = [...own, ...nodeExchanges([yield* observe(request)])];
+    if (!isUnsettled(exchanges) && !isTooShort(ctx, exchanges)) break;
+    exchanges = [...exchanges, ...nodeExchanges([yield* observe(request)])];
   }
-  return own;
+  return exchanges;
 }

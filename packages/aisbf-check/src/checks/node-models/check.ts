@@ -7,9 +7,9 @@ import { nodeEndpoint } from '../scenarios/endpoint.js';
 export interface NodeModelsKind {
   readonly code: 'empty';
   readonly data: {
-    /** The listing. */
+    /** The id of the listing endpoint. */
     readonly item: string;
-    /** How many it has. */
+    /** The number of models in the listing. */
     readonly models: number;
   };
 }
@@ -17,6 +17,7 @@ export interface NodeModelsKind {
 const CHECK = 'node-models';
 const LISTINGS = ['models', 'models-v1', 'models-global'] as const satisfies readonly EndpointId[];
 
+/** Tests that each of the 3 model listings of each node responds and contains at least one model. */
 export const nodeModels: Check<NodeModelsKind> = defineCheck({
   id: CHECK,
   title: 'every node serves the model listings',

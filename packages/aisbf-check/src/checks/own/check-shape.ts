@@ -4,8 +4,8 @@ import type { Check } from '../core/check.js';
 
 const callable = z.custom<(...words: never[]) => unknown>((value) => typeof value === 'function', 'must be a function');
 
-/** What a check must have to be run at all; whether its functions answer sensibly shows when they are called. */
-const shape = z.looseObject({
+/** The fields that a user's custom check needs in order to run. What its functions return is not validated here. */
+const checkSchema = z.looseObject({
   id: z.string().regex(/^[a-z0-9][a-z0-9-]*$/, 'must consist of lower-case letters, digits and hyphens'),
   title: z.string().min(1, 'must not be empty'),
   layer: z.enum(['balancer', 'node', 'database', 'cache', 'auth', 'provider', 'route', 'network']),
@@ -19,18 +19,18 @@ const shape = z.looseObject({
   judge: callable,
 });
 
-/** Whether a value is meant to be a check, also if it lacks a field. Data and defaults that checks share are not. */
+/** True if an exported value is meant to be a check, even if it lacks a field. Shared data and defaults do not count. */
 export function looksLikeCheck(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
   const hasCases = 'cells' in value && typeof value.cells === 'function';
   return 'id' in value ? 'judge' in value || hasCases : 'title' in value && 'judge' in value && hasCases;
 }
 
-export const isCheck = (value: unknown): value is Check | EarlierCheck => shape.safeParse(value).success;
+export const isCheck = (value: unknown): value is Check | EarlierCheck => checkSchema.safeParse(value).success;
 
-/** What a value lacks to be a check, in words. */
+/** Describes the missing and invalid fields of a check, for an error message. */
 export function lacksOf(value: object): string {
-  const { error } = shape.safeParse(value);
+  const { error } = checkSchema.safeParse(value);
   return (error?.issues ?? [])
     .map(({ path, message }) => `${path.join('.')}: ${String(path[0]) in value ? message : 'missing'}`)
     .join('; ');

@@ -18,7 +18,7 @@ async function load(files: Readonly<Record<string, string | Buffer>>) {
   return loadOwnChecks(join(folder, 'aisbf-check.yaml'));
 }
 
-test('hidden files and helpers may lie beside a check', async () => {
+test('ignores hidden files and helpers next to a check', async () => {
   const helpers =
     "export const twice = (n) => 2 * n; export const defaults = { needs() {}, cells() {} }; export const node = { id: 'n1' };";
   const files = { 'a.ts': CHECK, '.#a.ts': '{', '._a.ts': '\0', 'helpers.ts': helpers, 'types.ts': 'export type Id = string;' };
@@ -33,6 +33,6 @@ test.each([
   ['line 3 is not UTF-8', 'a.ts', Buffer.from(CHECK, 'latin1')],
   ['Markdown fence', 'a.ts', `\`\`\`ts\n${CHECK}\n\`\`\``],
   ['ends with .TS', 'a.TS', CHECK],
-])('no check is lost or misread silently: %s', async (message, name, text) => {
+])('reports a broken check file instead of skipping it: %s', async (message, name, text) => {
   await expect(load({ [name]: text })).rejects.toThrow(message);
 });

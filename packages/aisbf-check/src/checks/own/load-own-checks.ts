@@ -9,9 +9,9 @@ import { isCheck, lacksOf, looksLikeCheck } from './check-shape.js';
 import { OwnCheckError } from './own-check-error.js';
 import { isHelper, sourceOf } from './source-problems.js';
 
-/** Folder beside the cluster file. */
+/** Custom checks live in this folder next to the cluster file. */
 const FOLDER = 'checks';
-/** Tests, declarations and the hidden files of editors and macOS (`.#a.ts`, `._a.ts`) may lie beside the checks. */
+/** Matches source files, except for tests, type declarations and the hidden files of editors and macOS (`.#a.ts`, `._a.ts`). */
 const IS_CHECK_FILE = /^(?!\.|~\$|.*\.(test|spec|d)\.[a-z]+$).*\.(ts|mts|js|mjs)$/i;
 
 async function filesIn(folder: string): Promise<readonly string[]> {
@@ -27,9 +27,9 @@ async function filesIn(folder: string): Promise<readonly string[]> {
 }
 
 async function exportsOf(file: string): Promise<readonly unknown[]> {
-  // Loaded here and not above: most clusters have no checks of their own.
+  // These are imported lazily, because most clusters have no custom checks.
   const [{ createJiti }, toolkit] = await Promise.all([import('jiti'), import('../toolkit.js')]);
-  // This package is handed over as it runs, so that a file finds it wherever it lies, with nothing installed beside it.
+  // The running package is provided as a virtual module, so a check file can import it without installing anything.
   const virtualModules = { 'aisbf-check/checks': toolkit, 'aisbf-check': toolkit };
   const jiti = createJiti(import.meta.url, { fsCache: false, moduleCache: false, interopDefault: false, virtualModules });
   try {
@@ -41,8 +41,8 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
   }
 }
 
-/** A test case belongs to the check that made it, whatever it says: it is judged by nobody else's. */
-const owning = (check: Check): Check => ({
+/** Sets the check's own id on all of its test cases, so that they are never evaluated by another check. */
+const withOwnCaseIds = (check: Check): Check => ({
   ...check,
   cells: (ctx) => check.cells(ctx).map((testCase) => ({ ...testCase, check: check.id })),
 });
@@ -55,7 +55,7 @@ async function checksIn(file: string): Promise<readonly Check[]> {
   const found = [...new Set((await exportsOf(file)).filter(looksLikeCheck))];
   if (found.length === 0 && !isHelper(source)) throw new OwnCheckError(file, 'it exports no check', 'export the result of defineCheck');
   return found.map((value) => {
-    if (isCheck(value)) return owning(todaysCheck(value));
+    if (isCheck(value)) return withOwnCaseIds(todaysCheck(value));
     throw new OwnCheckError(
       file,
       `${'id' in value ? `the check ${String(value.id)}` : 'a check'} has a bad field (${lacksOf(value)})`,
@@ -64,27 +64,27 @@ async function checksIn(file: string): Promise<readonly Check[]> {
   });
 }
 
-/** All checks for a cluster: ours, then those beside its file. @throws {OwnCheckError} */
+/** Returns the built-in checks, followed by the custom checks next to the cluster file. @throws {OwnCheckError} */
 export async function checksFor(clusterFile: string): Promise<readonly Check[]> {
-  const own = await loadOwnChecks(clusterFile);
-  return [...allChecks.filter(({ id }) => !own.some((check) => check.id === id)), ...own];
+  const custom = await loadOwnChecks(clusterFile);
+  return [...allChecks.filter(({ id }) => !custom.some((check) => check.id === id)), ...custom];
 }
 
 /**
- * The checks in the folder `checks` beside a cluster file, TypeScript or JavaScript, in the order of the files' names.
- * @throws {OwnCheckError} where a file cannot be loaded, exports nothing, or has one whose id is taken
+ * Loads the user's custom checks, in TypeScript or JavaScript, from the folder `checks` next to a cluster file, ordered by file name.
+ * @throws {OwnCheckError} if a file cannot be loaded, exports no check, or uses an id that is taken
  */
 export async function loadOwnChecks(clusterFile: string): Promise<readonly Check[]> {
   // Users could name a check `specs` before this tool had one of that name, and such a check must keep working.
   const takenBy = new Map(allChecks.filter(({ id }) => id !== SPECS_CHECK).map(({ id }) => [id, 'aisbf-check itself']));
-  const own: Check[] = [];
+  const custom: Check[] = [];
   for (const file of await filesIn(join(dirname(clusterFile), FOLDER))) {
     for (const check of await checksIn(file)) {
       const taken = takenBy.get(check.id);
       if (taken !== undefined) throw new OwnCheckError(file, `the id ${check.id} is taken by ${taken}`, 'give it another id');
       takenBy.set(check.id, file);
-      own.push(check);
+      custom.push(check);
     }
   }
-  return own;
+  return custom;
 }

@@ -4,7 +4,7 @@ import { OwnCheckError } from './own-check-error.js';
 
 const COMMENT = /^\s*\/?\*.*|(^|\s)\/\/.*/;
 
-/** The source of a file that the loader will read as it was meant. @throws {OwnCheckError} */
+/** Decodes a custom check file, and rejects one that the loader would misread. @throws {OwnCheckError} */
 export function sourceOf(file: string, bytes: Buffer): string {
   const extension = extname(file);
   if (extension !== extension.toLowerCase())
@@ -17,6 +17,6 @@ export function sourceOf(file: string, bytes: Buffer): string {
   return source;
 }
 
-/** Whether a file that exports no check is meant as a helper: it exports something else, and defines no check that was then forgotten. */
+/** True if a file without an exported check is a helper: it exports something else and has no `defineCheck` call that lacks its export. */
 export const isHelper = (source: string): boolean =>
   /\bexports?\b/.test(source) && !/^((const|let|var) [^=]+=\s*)?defineCheck[(<]/m.test(source);

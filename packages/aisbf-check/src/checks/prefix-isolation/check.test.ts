@@ -41,7 +41,7 @@ goesRed(prefixIsolation, [
     data: { environment: 'staging', prefix: 'aisbf:prod:response:' },
   },
   {
-    fault: 'neighbour elsewhere',
+    fault: 'a neighbour writes under an undeclared prefix',
     cell: STAGING,
     status: 'unknown',
     code: 'inconclusive',
@@ -57,7 +57,7 @@ goesRed(prefixIsolation, [
     edits: [instead((request) => request.kind === 'http' && request.to.kind === 'neighbour', unanswered('refused'))],
   },
   {
-    fault: 'strays',
+    fault: 'keys under an undeclared prefix',
     cell: STRAYS,
     code: 'stray-keys',
     data: { prefixes: { 'old:aisbf:': 2 }, isDefault: false },
@@ -87,7 +87,7 @@ goesRed(prefixIsolation, [
   },
 ]);
 
-test("a sweep counts keys of nodes under any prefix, and not another application's", () => {
+test('counts node keys under any prefix, but not keys of other applications', () => {
   const keys = ['old:aisbf:provider_disabled:x', 'aisbf:dev:1', 'shop:cart:1'];
   const counted = rerun({ checks: [prefixIsolation] }).sent.flatMap((request) => {
     if (request.kind !== 'redis' || request.op.name !== 'count-by-prefix') return [];

@@ -15,14 +15,14 @@ import { strayReaderCost } from './stray-reader.js';
 import { judgeStrays } from './strays.js';
 
 const CHECK = 'prefix-isolation';
-/** A rotation's members are probed one by one first; more than that many are not expected of a neighbour. */
+/** Each member of a rotation is probed separately first. A neighbour's rotation is assumed to have at most this many. */
 const MAX_MEMBERS = 16;
 
-const probed = ({ cluster }: CheckContext): readonly Neighbour[] => cluster.neighbours.filter(({ probe }) => probe !== undefined);
+const probedNeighbours = ({ cluster }: CheckContext): readonly Neighbour[] => cluster.neighbours.filter(({ probe }) => probe !== undefined);
 
-/* A neighbour's part is its name; the check's own two parts come first. */
+/** Returns the neighbour that the test case's `part` names. The check's own 2 part names take precedence. */
 const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefined =>
-  part === 'declared' || part === 'strays' ? undefined : probed(ctx).find(({ name }) => name === part);
+  part === 'declared' || part === 'strays' ? undefined : probedNeighbours(ctx).find(({ name }) => name === part);
 
 function* judgeEnvironment(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
   const { redis } = ctx.cluster;
@@ -31,6 +31,10 @@ function* judgeEnvironment(ctx: CheckContext, neighbour: Neighbour | undefined):
   return yield* judgeNeighbour(ctx, redis, neighbour);
 }
 
+/**
+ * Tests that environments sharing one Redis (this cluster and its declared neighbours) keep their keys apart: the declared prefixes do not
+ * overlap (`declared`), no node key has an undeclared prefix (`strays`), and no neighbour writes under this cluster's prefix.
+ */
 export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   id: CHECK,
   title: 'every environment on one Redis uses its own prefixes',
@@ -38,11 +42,11 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? noneDeclared('redis') : undefined),
-  needs: (ctx): readonly (readonly Effect[])[] => (probed(ctx).length > 0 ? [['spends']] : [[]]),
+  needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
   cells: (ctx) => [
     ...(ctx.cluster.neighbours.some(hasPrefixes) ? [{ check: CHECK, part: 'declared' }] : []),
     { check: CHECK, part: 'strays' },
-    ...probed(ctx).map(({ name }) => ({ check: CHECK, part: name })),
+    ...probedNeighbours(ctx).map(({ name }) => ({ check: CHECK, part: name })),
   ],
   worstCase(testCase, ctx) {
     if (testCase.part === 'strays') {

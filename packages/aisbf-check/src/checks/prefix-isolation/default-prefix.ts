@@ -11,25 +11,25 @@ const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;
 
 type Sharers = Pick<PrefixIsolationKind['data'], 'possibleSharers' | 'undeclaredSharers'>;
 
-/** A neighbour, or an environment that only its keys show. */
+/** A declared neighbour, or an undeclared environment that is known only from its keys. */
 interface Environment {
   readonly name?: string;
   readonly cachePrefix?: string;
 }
 
-/** The declared Redis, if the cluster file says that responses are kept there under the default prefix. */
+/** Returns the declared Redis if this cluster caches responses there under AISBF's default prefix. */
 export function redisWithDefaultPrefix({ cluster: { redis }, contract }: CheckContext): RedisTarget | undefined {
   return redis?.responsePrefix === contract.defaultResponsePrefix && (redis.responseCache ?? true) === true ? redis : undefined;
 }
 
-/** The cache prefixes under which nodes keep the state of providers. Undefined if Redis did not list all of them. */
+/** Returns the cache prefixes under which nodes keep provider state, or undefined if the scan was incomplete. */
 function* scanCachePrefixes(): Judging<readonly string[] | undefined> {
   const scan = yield* readOptionally({ name: 'scan', pattern: `*${PROVIDER_SWITCH_KEY}*` });
   if (scan?.keys === undefined || scan.truncated === true) return undefined;
   return uniq(scan.keys.map((key) => key.slice(0, key.indexOf(PROVIDER_SWITCH_KEY))));
 }
 
-/** The prefixes in use that belong neither to this cluster nor to a neighbour. */
+/** Returns the prefixes in use that belong neither to this cluster nor to a neighbour. */
 function undeclaredAmong({ cluster: { neighbours } }: CheckContext, redis: RedisTarget, inUse: readonly string[]): readonly string[] {
   const declared = [redis, ...neighbours].flatMap(({ cachePrefix, responsePrefix }) => [cachePrefix, responsePrefix]);
   const undeclared = inUse.filter((prefix) => !declared.includes(prefix));
@@ -39,7 +39,7 @@ function undeclaredAmong({ cluster: { neighbours } }: CheckContext, redis: Redis
   return undeclared.length > possibleOwners ? undeclared : [];
 }
 
-/** The first two segments of the keys of responses that lie under no declared response prefix. */
+/** Returns the first 2 key segments of the cached responses that are under no declared response prefix. */
 function* otherResponsePrefixes({ cluster: { neighbours } }: CheckContext, redis: RedisTarget): Judging<readonly string[]> {
   const prefixes = [redis, ...neighbours].flatMap(({ responsePrefix }) =>
     responsePrefix === undefined ? [] : responsePrefix + RESPONSE_KEY_START,
@@ -52,10 +52,10 @@ const resembles = ({ cachePrefix }: Environment, responsePrefix: string): boolea
   cachePrefix !== undefined && (cachePrefix.startsWith(responsePrefix) || responsePrefix.startsWith(cachePrefix));
 
 /**
- * The other environments in this Redis that may keep their responses under the default prefix too: neither the cluster file nor the names of
- * keys show another response prefix for them.
+ * Finds other environments in this Redis that may also cache responses under the default prefix, because neither the cluster file nor the
+ * key names show another response prefix for them.
  *
- * @param sweptPrefixes prefixes with keys in the sweep over all keys; they stand in if the exact cache prefixes cannot be read
+ * @param sweptPrefixes the prefixes found by the scan of all keys; they are the fallback if the exact cache prefixes cannot be read
  */
 export function* findPossibleSharers(ctx: CheckContext, sweptPrefixes: readonly string[]): Judging<Partial<Sharers>> {
   const redis = redisWithDefaultPrefix(ctx);

@@ -1,25 +1,25 @@
 import type { ChatKind } from '../scenarios/chat-result.js';
 
-/** What `prefix-isolation` says of the cluster file, of all keys in Redis, and of a neighbour. */
+/** The result codes and data of the `prefix-isolation` check, which tests that environments on one Redis keep their keys apart. */
 export interface PrefixIsolationKind {
   readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** The neighbour. */
+    /** The name of the neighbouring environment. */
     readonly environment: string;
-    /** Two declared prefixes of which one begins with the other. */
+    /** Our declared prefix and the neighbour's, of which one starts with the other. */
     readonly ours: string;
     readonly theirs: string;
-    /** A node of this cluster that reads stray keys. */
+    /** A node of this cluster that reads keys under an undeclared prefix. */
     readonly faultyNode: string;
-    /** Under which that node reads, or the neighbour writes its responses. */
+    /** The prefix under which that node reads, or under which the neighbour writes its responses. */
     readonly prefix: string;
-    /** Under which they were found, where that is not the declared one. */
+    /** The prefixes under which the neighbour's response was found instead of the declared one. */
     readonly foundUnder: readonly string[];
-    /** What a chat through the neighbour came to. */
+    /** The result code of a failed chat through the neighbour. */
     readonly chat: string;
     /** Number of keys by undeclared prefix. */
     readonly prefixes: Readonly<Record<string, number>>;
-    /** Whether one of them is what the release uses where none is set, and which. */
+    /** Whether one of those prefixes is the release's default, and which one. */
     readonly isDefault: boolean;
     readonly default: string;
     /** Neighbours that may share the default response prefix with this cluster. */

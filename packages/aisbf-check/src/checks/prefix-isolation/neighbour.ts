@@ -13,29 +13,29 @@ import { toldByRedis } from '../scenarios/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
 
 interface SentChat extends CachedChat {
-  /** The key without a prefix. */
+  /** The cache key without its prefix. */
   readonly bare: string;
-  /** The prefix that the neighbour is declared to use, where that is not ours: looked under first. */
+  /** The neighbour's declared response prefix, if it differs from ours. It is looked up first. */
   readonly theirs: string | undefined;
 }
 
-/** The endpoint part of the key; '' where only the neighbour's own database tells it. */
-function* endpointThere(ctx: CheckContext, to: Destination, { model }: Chat): Judging<string> {
+/** Returns the provider endpoint that is part of the cache key, or '' if only the neighbour's database has it. */
+function* neighbourEndpoint(ctx: CheckContext, to: Destination, { model }: Chat): Judging<string> {
   if (model.kind !== 'provider') return '';
   const endpoint = yield* attempt(providerEndpoint(ctx, to, model.id));
   return endpoint.kind === 'value' ? endpoint.value.value : '';
 }
 
-/** A chat through the neighbour, looked for in our Redis. Ends the test case where it cannot be sent. */
+/** Sends a chat through the neighbour and looks for its cached response in our Redis. Ends the test case if it cannot be sent. */
 function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, responsePrefix }: Neighbour): Judging<SentChat> {
   const model = probe === undefined ? undefined : ctx.contract.parseModel(probe.model);
   if (probe === undefined || model === undefined) return end(needMissing('a model', `the probe of ${name} does not name a valid model`));
   const to: Destination = { kind: 'neighbour', name };
   const chat: Chat = { identity: probe.identity, model };
-  const bare = cacheKeyOf(ctx, { to, ...chat }, yield* endpointThere(ctx, to, chat));
+  const bare = cacheKeyOf(ctx, { to, ...chat }, yield* neighbourEndpoint(ctx, to, chat));
   const theirs = responsePrefix === redis.responsePrefix ? undefined : responsePrefix;
   const ours = redis.responsePrefix + bare;
-  /* Theirs first: it is there at once where all is well, and then ours need not be waited for. */
+  // In a healthy setup their key appears immediately, so it is awaited first and our key is read only once.
   const entries =
     theirs === undefined
       ? [{ key: ours, until: { kind: 'key-exists' as const } }]
@@ -46,7 +46,7 @@ function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, resp
   return { bare, theirs, ...(yield* cachedChat(ctx, to, chat, entries)) };
 }
 
-/** Where the response is that lies under neither prefix by the key that was expected. */
+/** Scans Redis for the response after it was found under neither of the expected keys. */
 function* judgeElsewhere(
   redis: RedisTarget,
   neighbour: Neighbour,
@@ -73,8 +73,8 @@ function* judgeElsewhere(
   return unknown('inconclusive', reason, evidence, { environment, because: other === undefined ? 'nowhere' : 'elsewhere', foundUnder });
 }
 
-/** A neighbour that does not respond is no failure of this cluster. */
-const notOurs = (environment: string, result: TestResult<PrefixIsolationKind>): TestResult<PrefixIsolationKind> =>
+/** Turns a neighbour's failure into an inconclusive result, because it is not a failure of this cluster. */
+const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolationKind>): TestResult<PrefixIsolationKind> =>
   result.status === 'fail'
     ? unknown('inconclusive', `${environment} could not be probed: ${result.reason}`, result.evidence, {
         environment,
@@ -83,25 +83,25 @@ const notOurs = (environment: string, result: TestResult<PrefixIsolationKind>): 
       })
     : result;
 
-/** Where a neighbour's response ends up in our Redis. */
+/** Tests that a neighbour (another environment on the same Redis) does not cache its responses under this cluster's prefix. */
 export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
   const { name: environment } = neighbour;
   const tried = yield* attempt(chatThrough(ctx, redis, neighbour));
-  if (tried.kind === 'ended') return notOurs(environment, tried.verdict);
+  if (tried.kind === 'ended') return asNeighbourProblem(environment, tried.verdict);
   const sent = tried.value;
   const unanswered = withoutResponse(sent.bracket, sent.outcome);
   if (unanswered !== undefined) return unanswered;
   const chat = yield* chatResult(ctx, sent.chat);
-  if (chat.status !== 'pass') return notOurs(environment, chat);
+  if (chat.status !== 'pass') return asNeighbourProblem(environment, chat);
   const evidence = [sent.bracket.key, sent.chat.key];
-  const last = sent.bracket.after.length - 1;
-  const ours = ttlOf(sent, last);
-  if (ours === undefined) return withData(whyNoTtl(sent, last), { environment });
+  const ourEntryIndex = sent.bracket.after.length - 1;
+  const ourTtl = ttlOf(sent, ourEntryIndex);
+  if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
   const { responsePrefix: prefix } = redis;
-  if (ours !== ABSENT)
+  if (ourTtl !== ABSENT)
     return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
-  const theirs = sent.theirs === undefined ? undefined : ttlOf(sent);
-  if (theirs !== undefined && theirs !== ABSENT)
+  const theirTtl = sent.theirs === undefined ? undefined : ttlOf(sent);
+  if (theirTtl !== undefined && theirTtl !== ABSENT)
     return pass(`${environment} writes its responses under its own prefix`, evidence, {
       environment,
       prefix: neighbour.responsePrefix ?? '',

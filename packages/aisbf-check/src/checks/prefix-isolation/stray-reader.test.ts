@@ -7,7 +7,7 @@ import { replay } from '../core/drive.js';
 import { notSent } from '../core/not-sent.js';
 import { strayReader } from './stray-reader.js';
 
-/** @param reads whether the stray key is read while this request is under way */
+/** @param reads whether the stray key is read while this request is in flight */
 function readerWhere(reads: (request: ProbeRequest) => boolean, isDenied = false) {
   const ctx = context();
   const ours = ctx.cluster.redis?.cachePrefix ?? '';
@@ -33,7 +33,7 @@ it('names the node whose chats read the key', () => {
   expect(readerWhere(isChatOnN2)).toEqual({ faultyNode: 'n2', prefix: 'blue:' });
 });
 
-it('names nobody for leftovers, a busy neighbour, a coincidence, or without the permission', () => {
+it('names no node for leftover keys, a busy neighbour, a coincidence, or without the permission', () => {
   let chats = 0;
   expect(readerWhere(() => false)).toBeUndefined();
   expect(readerWhere(() => true)).toBeUndefined();

@@ -8,9 +8,9 @@ import type { Chat } from '../scenarios/identity-chat.js';
 import { PROVIDER_SWITCH_KEY, readOptionally } from './reads.js';
 
 /** Redis counts idle time in whole seconds, so a key that was just read may show 1. */
-const RESTED_SECONDS = 2;
-const REST_MS = 3000;
-/** Each costs a completion. */
+const MIN_IDLE_SECONDS = 2;
+const IDLE_WAIT_MS = 3000;
+/** Each tested node costs one completion. */
 const MAX_NODES = 20;
 
 const candidates = ({ cluster }: CheckContext): readonly string[] =>
@@ -18,7 +18,7 @@ const candidates = ({ cluster }: CheckContext): readonly string[] =>
     .slice(0, MAX_NODES)
     .map(({ id }) => id);
 
-/** A declared chat of a global token that names its provider. */
+/** Returns a declared chat in which a global token calls a provider directly. */
 function directChat(ctx: CheckContext): Chat | undefined {
   if (!allowed(ctx, 'spends')) return undefined;
   return ctx.cluster.routes.flatMap((route) => {
@@ -33,24 +33,27 @@ export function strayReaderCost(ctx: CheckContext): Cost {
   return { requests: 6 * completions, completions };
 }
 
-/** Whether a chat through the node ends the key's idle time. Undefined where others keep the key busy, or Redis does not say. */
-function* touches(ctx: CheckContext, chat: Chat, key: string, node: string, nth: string): Judging<boolean | undefined> {
+/** Returns whether a chat through the node resets the key's idle time. Returns undefined if the key is never idle or Redis does not report it. */
+function* chatTouchesKey(ctx: CheckContext, chat: Chat, key: string, node: string, nth: string): Judging<boolean | undefined> {
   const to = toNode(node);
-  function* idle(when: string): Judging<number | undefined> {
+  function* readIdleSeconds(when: string): Judging<number | undefined> {
     return (yield* readOptionally({ name: 'idle', key }, `${node} ${nth} ${when}`))?.idleSeconds;
   }
-  let before = yield* idle('before');
-  if (before !== undefined && before <= RESTED_SECONDS) {
-    yield* observe(getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path, nth, pauseMs: REST_MS }));
-    before = yield* idle('rested');
+  let before = yield* readIdleSeconds('before');
+  if (before !== undefined && before <= MIN_IDLE_SECONDS) {
+    yield* observe(getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path, nth, pauseMs: IDLE_WAIT_MS }));
+    before = yield* readIdleSeconds('rested');
   }
   const request = chatRequest(ctx, { to, ...chat, providers: [chat.model.id], nth });
-  if (request === undefined || before === undefined || before < RESTED_SECONDS) return undefined;
+  if (request === undefined || before === undefined || before < MIN_IDLE_SECONDS) return undefined;
   yield* observe(request);
-  return ((yield* idle('after')) ?? before) < before;
+  return ((yield* readIdleSeconds('after')) ?? before) < before;
 }
 
-/** The first node of this cluster that keeps the state of providers under an undeclared prefix, while the declared one is in use too. */
+/**
+ * Finds a node of this cluster that reads provider state under an undeclared prefix while the declared one is also in use. It sends a chat
+ * through each node and watches the idle time of the stray key in Redis.
+ */
 export function* strayReader(
   ctx: CheckContext,
   declared: readonly string[],
@@ -62,10 +65,10 @@ export function* strayReader(
   const key = keys.find((one) => !declared.some((prefix) => one.startsWith(prefix)));
   if (key === undefined || !keys.includes(`${ctx.cluster.redis?.cachePrefix}${name}`)) return undefined;
   for (const node of candidates(ctx)) {
-    const isTouched = yield* touches(ctx, chat, key, node, 'stray-key');
+    const isTouched = yield* chatTouchesKey(ctx, chat, key, node, 'stray-key');
     if (isTouched === false) continue;
-    // Another environment may read its own key at that moment, but hardly twice.
-    const isSure = isTouched === true && (yield* touches(ctx, chat, key, node, 'stray-key-again')) === true;
+    // Another environment may read the key at the same moment, but is unlikely to do so twice.
+    const isSure = isTouched === true && (yield* chatTouchesKey(ctx, chat, key, node, 'stray-key-again')) === true;
     return isSure ? { faultyNode: node, prefix: key.slice(0, -name.length) } : undefined;
   }
   return undefined;

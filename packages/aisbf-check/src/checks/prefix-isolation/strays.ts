@@ -15,15 +15,15 @@ const declaredPrefixes = (ctx: CheckContext): readonly string[] => [
   ...new Set([...(ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis)), ...ctx.cluster.neighbours.flatMap(prefixesOf)]),
 ];
 
-/** What nodes write, under whatever prefix. Keys of other applications on the same Redis are nobody's fault. */
-const OF_NODES = String.raw`aisbf:|endpoint:.*\|model:|provider_models:|broker:(?:session|reply|request_queue)`;
+/** Matches the keys that AISBF nodes write, under any prefix. Keys of other applications on the same Redis are ignored. */
+const NODE_KEY_PATTERN = String.raw`aisbf:|endpoint:.*\|model:|provider_models:|broker:(?:session|reply|request_queue)`;
 
-function sweep(ctx: CheckContext, when: 'before' | 'after'): RedisRequest {
+function countKeysRequest(ctx: CheckContext, when: 'before' | 'after'): RedisRequest {
   const all = { name: 'count-by-prefix', prefixes: declaredPrefixes(ctx) } as const;
-  return redisRequest({ ...all, like: OF_NODES }, when, all);
+  return redisRequest({ ...all, like: NODE_KEY_PATTERN }, when, all);
 }
 
-/** Whether a chat of ours has been answered: only then nodes have written what they write. */
+/** True if a chat of this run got a response. Nodes write their keys only then. */
 function hasChatted(responses: Responses): boolean {
   for (const { question: request, outcome } of responses.all()) {
     if (request.kind === 'http' && request.chat !== undefined && outcome.kind === 'answered') return true;
@@ -32,26 +32,26 @@ function hasChatted(responses: Responses): boolean {
 }
 
 /**
- * The contract's default that a stray prefix lies under, if it is not declared. The cache's default holds keys that repeat it (the
- * released software writes `P` + `aisbf:...`), so another environment below the same first segment is not taken for it.
+ * Returns the release's default prefix if the stray prefix is under it and it is not declared. The default cache prefix must appear twice
+ * (nodes write the prefix followed by `aisbf:`), so another environment with the same first segment is not mistaken for it.
  */
 function defaultOf(ctx: CheckContext, stray: string): string | undefined {
   const { defaultResponsePrefix, defaultCachePrefix } = ctx.contract;
   const declared = declaredPrefixes(ctx);
-  const under = (prefix: string): boolean => `${stray.replace(/:$/, '')}:`.startsWith(prefix);
-  if (!declared.includes(defaultResponsePrefix) && under(defaultResponsePrefix)) return defaultResponsePrefix;
-  if (!declared.includes(defaultCachePrefix) && under(defaultCachePrefix + defaultCachePrefix)) return defaultCachePrefix;
+  const isUnder = (prefix: string): boolean => `${stray.replace(/:$/, '')}:`.startsWith(prefix);
+  if (!declared.includes(defaultResponsePrefix) && isUnder(defaultResponsePrefix)) return defaultResponsePrefix;
+  if (!declared.includes(defaultCachePrefix) && isUnder(defaultCachePrefix + defaultCachePrefix)) return defaultCachePrefix;
   return undefined;
 }
 
 /**
- * Keys of nodes under no declared prefix, by their first two segments: in one sweep at the beginning, and in one after the chats of all checks, because an
- * idle cluster's stray writers have written nothing yet.
+ * Finds stray keys, which nodes wrote under an undeclared prefix, and groups them by their first 2 segments. Redis is scanned at the start
+ * and again after all chats, because a misconfigured node in an idle cluster has not written anything yet.
  */
 export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolationKind>> {
-  const before = sweep(ctx, 'before');
+  const before = countKeysRequest(ctx, 'before');
   yield* observe(before);
-  const last = hasChatted(yield* afterAll()) ? sweep(ctx, 'after') : before;
+  const last = hasChatted(yield* afterAll()) ? countKeysRequest(ctx, 'after') : before;
   const { counts, others = 0, truncated } = yield* toldByRedis(last);
   const evidence = [last.key];
   if (counts === undefined) return unknown('inconclusive', 'Redis did not list its keys', evidence, { because: 'foreign-answer' });
@@ -65,9 +65,9 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
   if (strays.length > 0) {
     const defaults = strays.flatMap(([prefix]) => defaultOf(ctx, prefix) ?? []);
     const [first] = defaults.toSorted((a, b) => b.length - a.length);
-    const words = strays.map(([prefix, count]) => `${count} under ${prefix}`).join(', ');
-    const said = first === undefined ? '' : `; ${first} is the default prefix`;
-    return fail('stray-keys', `keys have a prefix that is not in the cluster file: ${words}${said}`, evidence, {
+    const description = strays.map(([prefix, count]) => `${count} under ${prefix}`).join(', ');
+    const defaultNote = first === undefined ? '' : `; ${first} is the default prefix`;
+    return fail('stray-keys', `keys have a prefix that is not in the cluster file: ${description}${defaultNote}`, evidence, {
       prefixes: Object.fromEntries(strays),
       isDefault: first !== undefined,
       ...omitUndefined({ default: first }),
@@ -75,11 +75,11 @@ export function* judgeStrays(ctx: CheckContext): Judging<TestResult<PrefixIsolat
       ...(yield* strayReader(ctx, [...declared])),
     });
   }
-  const ofOthers = others === 0 ? '' : `; ${others} keys belong to other applications`;
+  const otherKeysNote = others === 0 ? '' : `; ${others} keys belong to other applications`;
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
-    const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${ofOthers}`;
+    const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;
     return undeclared('maxScannedKeys', reason, evidence, { because: 'sweep-truncated', ...sharers });
   }
-  return pass(`every key of a node lies under a declared prefix${ofOthers}`, evidence, sharers);
+  return pass(`every key of a node lies under a declared prefix${otherKeysNote}`, evidence, sharers);
 }

@@ -16,13 +16,13 @@ const atBalancer =
   (isChosen: (request: HttpRequest) => boolean): Where =>
   (request) =>
     request.kind === 'http' && request.to.kind === 'balancer' && isChosen(request);
-/** What the owner reads there. */
+/** The content that the owner gets on that path. */
 const LISTING = answered(200, { chat: { model_name: 'chat', models: [] } });
 const NO_TOKEN = answered(401, { error: 'Missing or invalid Authorization header.' });
 
 goesRed(privateResponses, [
   {
-    fault: 'the balancer keeps responses whoever asks',
+    fault: 'the balancer caches responses regardless of the token',
     record: 'balancer-keeps-responses',
     cell: kept,
     code: 'misdelivered',
@@ -56,7 +56,7 @@ goesRed(privateResponses, [
     ],
   },
   {
-    fault: 'nobody responds',
+    fault: 'the balancer does not respond',
     cell: kept,
     status: 'unknown',
     code: 'inconclusive',
@@ -65,7 +65,7 @@ goesRed(privateResponses, [
   },
 ]);
 
-test('nodes are asked only where the balancer let somebody read', () => {
+test('probes the nodes only if the balancer returned a success to another client', () => {
   const { sent, results } = rerun({ checks });
   expect([...results.values()].map(({ status }) => status)).toEqual(['pass', 'pass']);
   expect(sent.every((request) => request.kind === 'http' && request.to.kind === 'balancer')).toBe(true);
@@ -75,7 +75,7 @@ test('nodes are asked only where the balancer let somebody read', () => {
 const closing = (isRefused: (request: HttpRequest) => boolean, status = 403): Edit =>
   instead(atBalancer(isRefused), answered(status, '<h1>Forbidden</h1>', { headers: { 'content-type': 'text/html', server: 'nginx' } }));
 
-test('listings that the balancer closes to everybody are no gap', () => {
+test('does not count listings that the balancer blocks for every client as a coverage gap', () => {
   const { results } = rerun({ checks, edits: [closing(isListing)] });
   for (const testCase of [kept, concurrent])
     expect(results.get(`private-responses/${testCase}`)).toMatchObject({ status: 'not-applicable', data: { because: 'not-exposed' } });
@@ -83,13 +83,13 @@ test('listings that the balancer closes to everybody are no gap', () => {
 
 test.each([
   ['that fail', closing(isListing, 502)],
-  ['that only some clients are refused', closing((request) => isListing(request) && request.bearer.kind === 'identity')],
+  ['that are blocked for only some clients', closing((request) => isListing(request) && request.bearer.kind === 'identity')],
 ])('listings %s prove nothing', (_, edit) => {
   const { results } = rerun({ checks, edits: [edit] });
   expect(results.get(`private-responses/${kept}`)).toMatchObject({ status: 'unknown', data: { because: 'not-accepted' } });
 });
 
-test('no listing of a plain user is read', () => {
+test('never reads the listing of an ordinary user', () => {
   const identities = healthy().started.cluster.identities.filter(({ harness }) => harness !== true);
   const { sent } = rerun({ checks, cluster: { identities } });
   expect(sent.some((request) => request.kind === 'http' && request.path.startsWith('/api/u/'))).toBe(false);

@@ -11,6 +11,10 @@ import { subjectsOf } from './subjects.js';
 const CHECK = 'private-responses';
 const entry = 'balancer' as const;
 
+/**
+ * Tests that the balancer does not give one client's response to another, either from a cache (part `kept`) or by mixing up concurrent
+ * requests (`concurrent`). It requests protected paths as their owner and as clients that the nodes reject.
+ */
 export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   id: CHECK,
   title: 'the balancer returns each response only to the client that sent the request',

@@ -18,8 +18,8 @@ import { type Subject, subjectsOf } from './subjects.js';
 
 type Result = TestResult<PrivateResponsesKind>;
 
-/** By a rate limit, or by a guard that has counted too many rejected requests and now refuses them with and without a token. */
-function isTurnedAway(owners: readonly Exchange[], others: readonly Exchange[]): boolean {
+/** True if a rate limit applied, or if brute-force protection now bans this client with and without a token. */
+function isLimitedOrBanned(owners: readonly Exchange[], others: readonly Exchange[]): boolean {
   const isBanned = ({ reading }: Exchange): boolean => reading.status === 403 && reading.isFromGateway;
   if ([...owners, ...others].some(({ http }) => http !== undefined && limitIn(http) !== undefined)) return true;
   return owners.some(isBanned) && others.some((one) => one.request.bearer.kind === 'none' && isBanned(one));
@@ -27,7 +27,7 @@ function isTurnedAway(owners: readonly Exchange[], others: readonly Exchange[]):
 
 const nameOf = (bearer: Bearer): string => (bearer.kind === 'identity' ? bearer.id : 'a client without a token');
 
-/** Whether every node that responds refuses that client there. Asked only where the balancer let it read. */
+/** True if every responding node rejects this client on the path. It is called only if the balancer returned a success. */
 function* isRefusedByNodes(ctx: CheckContext, { path }: Subject, bearer: Bearer): Judging<boolean> {
   const nodes = probedNodes(ctx.cluster);
   const observations = yield* observeAll(nodes.map(({ id }) => getRequest(ctx, { to: toNode(id), bearer, path })));
@@ -44,20 +44,21 @@ const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] =
   return [...new Set(found)].slice(0, CACHE_HEADERS.length);
 };
 
-/** What came of one subject: a failure, a pass, or a result that says why neither. */
+/** Evaluates one protected path by comparing what its owner and the other clients got through the balancer. */
 function* judgeRound(ctx: CheckContext, { subject, own, foreign }: Round): Judging<Result> {
   const { path, owner } = subject;
   const [owners, others] = [yield* observeAll(own), yield* observeAll(foreign)];
-  const owned = successesIn(httpExchanges(owners)).filter(({ reading }) => !reading.isFromGateway);
+  const ownerContent = successesIn(httpExchanges(owners)).filter(({ reading }) => !reading.isFromGateway);
   const successes = successesIn(httpExchanges(others));
-  const read = successes.filter((one) => holdsContent(one, owned));
-  const evidence = [...new Set([...[...read, ...successes].map(({ request }) => request), ...foreign, ...own].map(({ key }) => key))];
-  const unearned: Responded[] = [];
+  const withContent = successes.filter((one) => holdsContent(one, ownerContent));
+  const evidenceRequests = [...withContent, ...successes].map(({ request }) => request);
+  const evidence = [...new Set([...evidenceRequests, ...foreign, ...own].map(({ key }) => key))];
+  const unauthorized: Responded[] = [];
   for (const bearer of subject.others) {
-    const got = (owned.length > 0 ? successes : read).filter(({ request }) => nameOf(request.bearer) === nameOf(bearer));
-    if (got.length > 0 && (yield* isRefusedByNodes(ctx, subject, bearer))) unearned.push(...got);
+    const received = (ownerContent.length > 0 ? successes : withContent).filter(({ request }) => nameOf(request.bearer) === nameOf(bearer));
+    if (received.length > 0 && (yield* isRefusedByNodes(ctx, subject, bearer))) unauthorized.push(...received);
   }
-  const misdelivered = unearned.filter((one) => read.includes(one));
+  const misdelivered = unauthorized.filter((one) => withContent.includes(one));
   if (misdelivered.length > 0) {
     const readers = misdelivered.map(({ request }) => nameOf(request.bearer));
     const names = [...new Set(readers)];
@@ -71,44 +72,44 @@ function* judgeRound(ctx: CheckContext, { subject, own, foreign }: Round): Judgi
       cacheHeaders: cacheHeadersOf(misdelivered.map(({ http }) => http)),
     });
   }
-  // A login page for a client without a token is ordinary. So is a page that the owner gets as well: it replaces no error.
-  const replaced = unearned.filter(({ request }) => request.bearer.kind !== 'none');
-  const [page] = successesIn(httpExchanges(owners)).length === owned.length ? replaced : [];
+  // A login page for a client without a token is normal. So is a page that the owner gets too, because it does not replace an error.
+  const replaced = unauthorized.filter(({ request }) => request.bearer.kind !== 'none');
+  const [page] = successesIn(httpExchanges(owners)).length === ownerContent.length ? replaced : [];
   if (page !== undefined) {
-    const got = `HTTP ${page.http.status} "${shortened(page.reading.words, 80)}"`;
-    return fail('error-replaced', `every node rejects GET ${path} of ${nameOf(page.request.bearer)}; the balancer returns ${got}`, [
+    const pageText = `HTTP ${page.http.status} "${shortened(page.reading.words, 80)}"`;
+    return fail('error-replaced', `every node rejects GET ${path} of ${nameOf(page.request.bearer)}; the balancer returns ${pageText}`, [
       page.request.key,
     ]);
   }
-  if (read.length > 0)
+  if (withContent.length > 0)
     return unknown('inconclusive', `nodes let everybody read ${path}, so it proves nothing`, evidence, { because: 'authentication-off' });
   if (areClosedInFront(httpExchanges([...owners, ...others])))
     return notApplicable('inconclusive', `the balancer does not expose GET ${path} to any client`, evidence, { because: 'not-exposed' });
-  if (isTurnedAway(httpExchanges(owners), httpExchanges(others)))
+  if (isLimitedOrBanned(httpExchanges(owners), httpExchanges(others)))
     return notApplicable('inconclusive', 'the balancer rate-limited this client', evidence, {
       because: 'limited',
     });
   const isAnswered = others.some((one) => httpResponseOf(one) !== undefined);
-  if (owned.length === 0 || !isAnswered)
+  if (ownerContent.length === 0 || !isAnswered)
     return unknown('inconclusive', `${owner.id} cannot read ${path} through the balancer, so it proves nothing`, evidence, {
       because: 'not-accepted',
     });
   return pass(`only ${owner.id} read GET ${path} through the balancer`, evidence);
 }
 
-/** A failure of any subject counts, then a pass. */
-const ORDER: readonly Result['status'][] = ['fail', 'pass', 'unknown', 'not-evaluated', 'not-applicable'];
+/** A failure on any path decides the result. Otherwise a pass on one path is enough. */
+const STATUS_PRIORITY: readonly Result['status'][] = ['fail', 'pass', 'unknown', 'not-evaluated', 'not-applicable'];
 
-/** Whether a client gets responses that belong to another one. */
+/** Tests whether the balancer gives a client responses that belong to another client, from a cache or under concurrency. */
 export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
-  // The order in which those arrive counts, so nothing comes between them.
+  // `balancer-parity` evaluates the order of these requests, so nothing is sent in between.
   yield* observeAll(balancerRoots(ctx));
-  // Nothing may need the balancer after these: a guard against password guessing may refuse this client then.
+  // This check goes last, because its rejected requests may make brute-force protection ban this client.
   yield* afterAll();
   const rounds = subjectsOf(ctx).map((subject) => roundOf(ctx, part, subject));
   yield* observeAll(rounds.flatMap((round) => orderOf(part, round)));
   const results: Result[] = [];
   for (const round of rounds) results.push(yield* judgeRound(ctx, round));
-  const [first] = results.toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status));
+  const [first] = results.toSorted((a, b) => STATUS_PRIORITY.indexOf(a.status) - STATUS_PRIORITY.indexOf(b.status));
   return first ?? undeclared('global', 'needs a global token or a dedicated test user');
 }

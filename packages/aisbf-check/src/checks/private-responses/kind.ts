@@ -1,17 +1,17 @@
-/** What `private-responses` says of the balancer. */
+/** The result codes and data of the `private-responses` check, which tests that the balancer keeps clients' responses apart. */
 export interface PrivateResponsesKind {
-  /** A client got a response that no node gives it, and that another client gets; or a success page in place of an error. */
+  /** `misdelivered` means that a client got another client's response. `error-replaced` means that a success page replaced a rejection. */
   readonly code: 'misdelivered' | 'error-replaced';
   readonly data: {
     readonly path: string;
-    /** Who may read that path. */
+    /** The identity that may read the path. */
     readonly owner: string;
-    /** Who read it through the balancer all the same. */
+    /** The clients that could read it through the balancer although nodes reject them. */
     readonly readers: readonly string[];
-    /** Of so many requests that nodes refuse, the balancer returned a response to so many. */
+    /** The balancer returned the content for `misdelivered` out of `of` requests that nodes reject. */
     readonly misdelivered: number;
     readonly of: number;
-    /** Headers by which caches say that a response is an old one, as the response had them. */
+    /** The cache headers of the misdelivered responses, such as `age`. */
     readonly cacheHeaders: readonly string[];
   };
 }

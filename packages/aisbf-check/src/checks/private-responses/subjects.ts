@@ -9,7 +9,7 @@ import { asIdentity, asNobody, getRequest } from '../probes/http.js';
 export interface Subject {
   readonly path: string;
   readonly owner: Identity;
-  /** Clients that nodes refuse there. */
+  /** The clients that nodes reject on this path. */
   readonly others: readonly Bearer[];
 }
 
@@ -20,26 +20,24 @@ const subject = (path: string, owner: Identity, other: Identity | undefined): Su
 });
 
 /**
- * A listing for global tokens, and one of the dedicated test user. Nobody else's is read: that would freeze it on released nodes. Caches keep
- * what has status 200, and there is nothing else that has it.
+ * Returns the paths to test: a listing for global tokens and one of the dedicated test user. Only listings return the status 200 that caches
+ * store. No other user's listing is read, because released nodes would then keep serving that snapshot of the user's configuration.
  */
 export function subjectsOf({ cluster, contract }: CheckContext): readonly Subject[] {
   const [global] = globalIdentities(cluster);
   const users = userIdentities(cluster);
-  const test = users.find(({ harness }) => harness === true);
+  const testUser = users.find(({ harness }) => harness === true);
   return [
     ...(global === undefined ? [] : [subject(contract.endpoints.rotations.path, global, users[0])]),
-    ...(test?.username === undefined ? [] : [subject(`/api/u/${encodeURIComponent(test.username)}/providers`, test, global)]),
+    ...(testUser?.username === undefined ? [] : [subject(`/api/u/${encodeURIComponent(testUser.username)}/providers`, testUser, global)]),
   ];
 }
 
-/**
- * The path with a query of its own: nodes ignore it. Real clients never send it, so that a cache which keeps refusals, too, keeps none for them.
- */
+/** Adds a unique query, which nodes ignore. Real clients never send it, so a cache that stores rejections does not affect them. */
 export const marked = ({ seed }: CheckContext, path: string, mark: string): string =>
   `${path}?aisbf-check=${digest([seed, path, mark], 12)}`;
 
-/** A GET through the balancer. Most of them are to be refused. */
+/** Returns a GET through the balancer. It is sent after the chats, because most of these requests are meant to be rejected. */
 export const throughBalancer = (ctx: CheckContext, bearer: Bearer, path: string, nth: string): HttpRequest => ({
   ...getRequest(ctx, { to: { kind: 'balancer' }, bearer, path, nth }),
   afterChats: true,
