@@ -16,7 +16,7 @@ import type { DatabaseStateKind } from './kind.js';
 import { lookUpAgain } from './requests.js';
 
 /** A statement counts as late from this duration on. It normally takes a few milliseconds. */
-const LATE_STATEMENT_MS = 200;
+const LATE_MS = 200;
 /** Nodes are slower while the run sends many requests. Confirmation is worthwhile only if they were this late in 2 separate periods. */
 const LATE_NODE_MS = 300;
 const MIN_LATE_PERIODS = 2;
@@ -50,7 +50,7 @@ function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
   return pausesOf(
     rounds.map((round) => spanOf(round[probe])),
     pages,
-    { lateMs: LATE_STATEMENT_MS },
+    { lateMs: LATE_MS },
   );
 }
 
@@ -134,7 +134,7 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     const page = yield* observe(pageRequest);
     const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), lookupRequest]);
     if (statement === undefined || lookUp === undefined) break;
-    if (lengthOf(spanOf(statement)) >= LATE_STATEMENT_MS) lastLateRound = rounds.length;
+    if (lengthOf(spanOf(statement)) >= LATE_MS) lastLateRound = rounds.length;
     const roundCount = rounds.push({ page, statement, lookUp });
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
     // On a busy machine a page takes longer than a statement, so only the lookups must outnumber the late pages.
