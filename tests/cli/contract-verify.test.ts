@@ -84,7 +84,7 @@ describe('where nothing can be compared, contract verify says why in one line, c
     await using place = await aWorkspace();
     const { cert, key } = certificateFor('127.0.0.1', 1);
     const address = await listening(createTlsServer({ cert, key }, plain(200, '')));
-    expect((await verify(place, `http://${address}`)).stderr).toContain('whether it wants https://');
+    expect((await verify(place, `http://${address}`)).stderr).toContain('whether it requires https://');
   });
 
   test('a certificate that nobody vouches for, one for another name, one that is too old', async () => {

@@ -69,7 +69,7 @@ const run = (script: Script, env: Readonly<Record<string, string>> = ENV, kept: 
   journey(
     {
       dialog: script.dialog,
-      look: lookAt(env, new AbortController().signal, { file: FILE, caFiles: [] }),
+      discovery: lookAt(env, new AbortController().signal, { file: FILE, caFiles: [] }),
       isSet: (name) => (env[name] ?? '') !== '',
       problemOf: (answers) => problemOf(answers, env, FILE),
     },

@@ -24,8 +24,8 @@ import { grouped, OTHER_COMMANDS } from './registry/command-groups.js';
 import { addedCommands, packageWith } from './registry/command-packages.js';
 import { replayCommand } from './replay/command.js';
 
-/** Every command line that is printed there is one that the reader can run. */
-const runnableOn = (stream: NodeJS.WriteStream): ProgressStream => ({
+/** Wraps a stream so that printed `aisbf-check ...` commands are rewritten to the form in which the user started the tool. */
+const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
   get isTTY() {
     return stream.isTTY;
   },
@@ -35,26 +35,26 @@ const runnableOn = (stream: NodeJS.WriteStream): ProgressStream => ({
   write: (text) => stream.write(runnable(text)),
 });
 
-/** Only their names and lines: the commands themselves, with what is behind them, are loaded when one is asked for. */
+/** Returns the commands of optional packages. A package is loaded only if one of its commands is run; otherwise stubs fill the help. */
 async function commandsOfPackages(argv: readonly string[], io: Io): Promise<readonly Command[]> {
-  const wanted = argv.find((word) => !word.startsWith('-')) ?? '';
-  const found = await packageWith(wanted, io.cwd);
+  const commandName = argv.find((word) => !word.startsWith('-')) ?? '';
+  const commandPackage = await packageWith(commandName, io.cwd);
   return (
-    found?.commands({ Command, InvalidArgumentError, io, Option }) ??
-    addedCommands.map(([name, line]) => new Command(name).description(line))
+    commandPackage?.commands({ Command, InvalidArgumentError, io, Option }) ??
+    addedCommands.map(([name, description]) => new Command(name).description(description))
   );
 }
 
-const sayWhatFailed = (text: string, write: (text: string) => void): void =>
+const writeUsageError = (text: string, write: (text: string) => void): void =>
   write(text.replace(/^error: /, 'Failed to read the command line: ').replace(/\n*$/, '\nPlease see aisbf-check --help.\n'));
 
-/** Commander ends the process itself unless told otherwise, for each command anew. */
-function neverExit(command: Command, stdout: (text: string) => void, stderr: (text: string) => void): void {
-  command.exitOverride().configureOutput({ writeOut: stdout, writeErr: stderr, outputError: sayWhatFailed });
-  for (const child of command.commands) neverExit(child, stdout, stderr);
+/** Makes commander throw instead of exiting the process. Each subcommand needs the setting again. */
+function disableExit(command: Command, stdout: (text: string) => void, stderr: (text: string) => void): void {
+  command.exitOverride().configureOutput({ writeOut: stdout, writeErr: stderr, outputError: writeUsageError });
+  for (const child of command.commands) disableExit(child, stdout, stderr);
 }
 
-async function programOf(argv: readonly string[], io: Io): Promise<Command> {
+async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
   const program = new Command('aisbf-check')
     .description('Synthetic tests and failure diagnosis for AISBF clusters: names the failing node, token, route or provider.')
     .version(packageInfo().version)
@@ -81,10 +81,10 @@ async function programOf(argv: readonly string[], io: Io): Promise<Command> {
     program.addCommand(command);
   }
   program.addCommand(
-    completeCommand(io, (words) => programOf(words, io)),
+    completeCommand(io, (words) => buildProgram(words, io)),
     { hidden: true },
   );
-  neverExit(
+  disableExit(
     program,
     (text) => void io.stdout.write(text),
     (text) => void io.stderr.write(text),
@@ -94,16 +94,16 @@ async function programOf(argv: readonly string[], io: Io): Promise<Command> {
 }
 
 /**
- * Runs one command line. Data goes to stdout, talk to stderr; where the answer is 64 (usage), 70 (crash) or 78 (bad configuration)
- * nothing has gone to stdout; 73: it could not be written.
- * @param argv the words after the command's own name
- * @returns what the process is to end with
+ * Runs one command line. Results go to stdout, logs and progress to stderr. With the exit codes 64 (usage), 70 (crash) and 78 (bad
+ * configuration), stdout is empty. The code 73 means that output could not be written.
+ * @param argv the arguments after the program name
+ * @returns the exit code
  */
 export async function main(argv: readonly string[]): Promise<number> {
   const ended: { code: number | undefined } = { code: undefined };
   const io: Io = {
-    stdout: runnableOn(process.stdout),
-    stderr: runnableOn(process.stderr),
+    stdout: withRunnableCommands(process.stdout),
+    stderr: withRunnableCommands(process.stderr),
     env: process.env,
     cwd: process.cwd(),
     now: () => new Date(),
@@ -112,17 +112,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     },
   };
   surviveClosedTerminal();
-  const outputLost = watchOutput(process.stdout, (text) => void process.stderr.write(text));
+  const wasOutputLost = watchOutput(process.stdout, (text) => void process.stderr.write(text));
   try {
-    const program = await programOf(argv, io);
+    const program = await buildProgram(argv, io);
     await program.parseAsync([...argv], { from: 'user' });
-    // The lab says its code by way of the process, being no part of ours.
+    // The commands of the lab package set `process.exitCode` instead of calling `io.end`.
     const code = ended.code ?? (typeof process.exitCode === 'number' ? process.exitCode : EXIT.ok);
-    return (await outputLost()) ? EXIT.output : code;
+    return (await wasOutputLost()) ? EXIT.output : code;
   } catch (error) {
     const failure = failureOf(error, argv.includes('--debug'));
     process.stderr.write(runnable(failure.text));
-    await outputLost();
+    await wasOutputLost();
     return failure.exitCode;
   }
 }

@@ -3,14 +3,14 @@ import { periodOf } from '../../model/change-lines.js';
 import type { ClusterChange } from '../../model/finding.js';
 import { plural } from '../../report/words.js';
 
-/** One of the two runs. */
+/** One of the two runs that `changes` compares. `record` is the path of its run record, and `at` is its start time. */
 export interface ComparedRun {
   readonly record: string | null;
   readonly at: string;
   readonly exitCode: number;
 }
 
-/** What `changes --json` prints. */
+/** The document that `changes --json` prints. */
 export interface ChangesDocument {
   readonly version: 1;
   readonly cluster: string;
@@ -22,14 +22,14 @@ export interface ChangesDocument {
 const runLine = (label: string, { record, at, exitCode }: ComparedRun): string =>
   `${label.padEnd(6)}  ${at.slice(0, 16).replace('T', ' ')} UTC, exit code ${exitCode}, ${record}`;
 
-/** Changes by period, newest first, and by component within it. */
+/** Renders the changes as text, grouped by the period in which they happened (newest first) and sorted by component. */
 export function changesText({ cluster, before, after, changes }: ChangesDocument): string {
-  const head =
+  const headline =
     changes.length === 0 ? `No change in ${cluster}, in what both runs looked at` : `${plural(changes.length, 'change')} in ${cluster}`;
-  const periods = Object.entries(groupBy(changes, periodOf)).flatMap(([period, own]) => [
+  const periods = Object.entries(groupBy(changes, periodOf)).flatMap(([period, changesInPeriod]) => [
     period,
-    ...sortBy(own, ['text']).map(({ text }) => `  ${text}`),
+    ...sortBy(changesInPeriod, ['text']).map(({ text }) => `  ${text}`),
     '',
   ]);
-  return [head, '', ...periods, runLine('before', before), runLine('after', after), ''].join('\n');
+  return [headline, '', ...periods, runLine('before', before), runLine('after', after), ''].join('\n');
 }

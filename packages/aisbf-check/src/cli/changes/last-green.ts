@@ -8,23 +8,23 @@ import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
 import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
 
-/** Where earlier runs are, and the checks that judge them. */
+/** A folder of earlier run records, and the checks that evaluate them. */
 export interface Archive {
   readonly folder: string;
   readonly cwd: string;
   readonly checks: readonly Check[];
 }
 
-/** Runs that are known not to be green, one a line. Without it, each run of an incident would judge all earlier ones again. */
-const NOT_GREEN = '.not-green';
+/** This cache file lists the runs that did not exit 0, one per line. Without it, each run in an incident would re-evaluate all earlier ones. */
+const NOT_GREEN_CACHE_FILE = '.not-green';
 
-const idOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
+const cacheKeyOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
 
-/** Runs of the same cluster before this one, newest first. */
+/** Returns the earlier runs of the same cluster, newest first. */
 export const runsBefore = async ({ cluster, at }: RunStarted, { folder, cwd }: Archive): Promise<readonly StoredRun[]> =>
   (await runsIn(folder, cwd)).filter((run) => isRunOf(cluster, run) && run.start.at < at && !isExport(run.start));
 
-/** Undefined: its record is damaged, or has no end yet. */
+/** Evaluates a stored run. Returns undefined if its record is corrupted or the run has not ended. */
 export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: Archive): Promise<Assessment | undefined> {
   try {
     const record = await readRecord(resolve(cwd, path));
@@ -36,25 +36,27 @@ export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: Archi
 }
 
 /**
- * The newest earlier run that ended with 0, of the whole cluster or narrowed as this one is.
+ * Returns the last green run: the newest earlier run that exited 0 and covered either the whole cluster or the same selection as this run.
  *
- * @param limit how many records it may judge for the first time
+ * @param limit the maximum number of records to evaluate; runs in the cache file do not count
  */
 export async function lastGreenBefore(started: RunStarted, archive: Archive, limit: number): Promise<Assessment | undefined> {
   const covers = (run: Narrowed): boolean => ['', scopeOf(started, archive.checks)].includes(scopeOf(run, archive.checks));
-  // A merged record begins as its first part does.
+  // The first line of a merged record is that of its first part, so its shard and vantage point do not show what it covers.
   const mayCover = ({ shard: _, vantage: __, ...start }: RunStarted): boolean => covers(start);
-  const file = resolve(archive.cwd, archive.folder, NOT_GREEN);
-  const known = new Set((await readFile(file, 'utf8').catch(() => '')).split('\n'));
-  const runs = (await runsBefore(started, archive)).filter((run) => !known.has(idOf(run)) && (covers(run.start) || mayCover(run.start)));
+  const cacheFile = resolve(archive.cwd, archive.folder, NOT_GREEN_CACHE_FILE);
+  const knownNotGreen = new Set((await readFile(cacheFile, 'utf8').catch(() => '')).split('\n'));
+  const runs = (await runsBefore(started, archive)).filter(
+    (run) => !knownNotGreen.has(cacheKeyOf(run)) && (covers(run.start) || mayCover(run.start)),
+  );
   for (const run of runs.slice(0, limit)) {
-    const judged = await judgeStoredRun(run, archive);
-    if (judged === undefined || !covers(judged.view.record.started)) continue;
-    if (judged.document.exitCode === 0) return judged;
-    // Without one of its own checks at hand, a green run is inconclusive.
-    const hasChecks = run.start.checks.every(({ id }) => archive.checks.some((check) => check.id === id));
-    // Only a cache: a read-only folder gives the same result, later.
-    if (hasChecks) await writeFile(file, `${idOf(run)}\n`, { flag: 'a' }).catch(() => undefined);
+    const assessment = await judgeStoredRun(run, archive);
+    if (assessment === undefined || !covers(assessment.view.record.started)) continue;
+    if (assessment.document.exitCode === 0) return assessment;
+    // A green run is inconclusive while one of its custom checks is missing, so that result must not be cached.
+    const hasAllChecks = run.start.checks.every(({ id }) => archive.checks.some((check) => check.id === id));
+    // A read-only folder only makes the next search slower, so a failed write is ignored.
+    if (hasAllChecks) await writeFile(cacheFile, `${cacheKeyOf(run)}\n`, { flag: 'a' }).catch(() => undefined);
   }
   return undefined;
 }

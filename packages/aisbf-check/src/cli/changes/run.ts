@@ -18,35 +18,35 @@ export interface ChangesOptions {
   readonly json?: true;
 }
 
-/** Runs between the two that are read to date the changes, spread evenly. */
-const MAX_BETWEEN = 20;
+/** At most this many runs between the two compared runs, spread evenly, are read to find out when each change happened. */
+const MAX_RUNS_BETWEEN = 20;
 
 const startOf = ({ view }: Assessment) => view.record.started;
 
-async function named(path: string, { cwd, checks }: Archive): Promise<Assessment> {
+async function assessNamedRun(path: string, { cwd, checks }: Archive): Promise<Assessment> {
   const record = await readNamedRecord(path, cwd);
   if (isExport(record.started))
     throw new UsageError(`Failed to compare ${path}: an export has placeholders for names and values. Please name the record itself.`);
   return assessOnItsDay(record, checks, { recordPath: path });
 }
 
-/** The newest run of a whole cluster; a narrowed one only if there is no other. */
-async function newest(cluster: ClusterPlaces | undefined, archive: Archive): Promise<Assessment> {
+/** Returns the newest run of the whole cluster. A filtered run is used only if there is no other. */
+async function findNewestRun(cluster: ClusterPlaces | undefined, archive: Archive): Promise<Assessment> {
   const runs = (await runsIn(archive.folder, archive.cwd)).filter(
     (run) => !isExport(run.start) && (cluster === undefined || isRunOf(cluster, run)),
   );
-  const whole = runs.filter(({ start }) => start.selection === undefined);
-  for (const run of whole.length > 0 ? whole : runs) {
-    const judged = await judgeStoredRun(run, archive);
-    if (judged !== undefined && startOf(judged).shard === undefined) return judged;
+  const unfiltered = runs.filter(({ start }) => start.selection === undefined);
+  for (const run of unfiltered.length > 0 ? unfiltered : runs) {
+    const assessment = await judgeStoredRun(run, archive);
+    if (assessment !== undefined && startOf(assessment).shard === undefined) return assessment;
   }
-  const whose = cluster === undefined ? '' : ` of ${cluster.name}`;
+  const ofCluster = cluster === undefined ? '' : ` of ${cluster.name}`;
   throw new UsageError(
-    `Failed to find a run${whose}: ${archive.folder} has no record of one. Please run aisbf-check diagnose, or name two records.`,
+    `Failed to find a run${ofCluster}: ${archive.folder} has no record of one. Please run aisbf-check diagnose, or name two records.`,
   );
 }
 
-async function lastGreen(after: Assessment, archive: Archive): Promise<Assessment> {
+async function findLastGreenRun(after: Assessment, archive: Archive): Promise<Assessment> {
   const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
   if (green !== undefined) return green;
   throw new UsageError(
@@ -58,24 +58,24 @@ async function statesBetween(before: Assessment, after: Assessment, archive: Arc
   const runs = (await runsBefore(startOf(after), archive)).filter(
     ({ start }) => start.at > startOf(before).at && start.vantage === startOf(after).vantage,
   );
-  const step = Math.ceil(runs.length / MAX_BETWEEN);
+  const step = Math.ceil(runs.length / MAX_RUNS_BETWEEN);
   const states = [];
-  for (const run of runs.toReversed().filter((_, at) => at % step === 0)) {
-    const judged = await judgeStoredRun(run, archive);
-    if (judged !== undefined) states.push(stateOf(judged.view));
+  for (const run of runs.toReversed().filter((_, index) => index % step === 0)) {
+    const assessment = await judgeStoredRun(run, archive);
+    if (assessment !== undefined) states.push(stateOf(assessment.view));
   }
   return states;
 }
 
 const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.record, at: startOf(run).at, exitCode: run.document.exitCode });
 
-/** Prints what changed in a cluster between two runs. A change is no failure, so it ends with 0. */
+/** Prints what changed in a cluster between two runs. A change is not a failure, so the command exits 0. */
 export async function changes(first: string | undefined, second: string | undefined, options: ChangesOptions, io: Io): Promise<void> {
   const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
-  const given = first === undefined ? undefined : await named(first, archive);
-  const cluster = given === undefined ? await clusterHere(io, options.cluster) : startOf(given).cluster;
-  const after = second === undefined ? await newest(cluster, archive) : await named(second, archive);
-  const before = given ?? (await lastGreen(after, archive));
+  const namedBefore = first === undefined ? undefined : await assessNamedRun(first, archive);
+  const cluster = namedBefore === undefined ? await clusterHere(io, options.cluster) : startOf(namedBefore).cluster;
+  const after = second === undefined ? await findNewestRun(cluster, archive) : await assessNamedRun(second, archive);
+  const before = namedBefore ?? (await findLastGreenRun(after, archive));
   if (startOf(before).at > startOf(after).at)
     throw new UsageError(
       `Failed to compare ${first} with ${after.document.record}: it is the later run. Please name the earlier one first.`,

@@ -5,16 +5,16 @@ import { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-fi
 import type { RunStarted } from '../../record/events.js';
 import { readStart } from '../../record/reader.js';
 
-/** Where runs keep their records. */
+/** The default folder for run records. A run record is an NDJSON file with every request and response of one run. */
 export const RECORDS_FOLDER = 'reports';
 
-/** A record of which only the first line is read. */
+/** The path of a run record and its first line, which describes the run. */
 export interface StoredRun {
   readonly path: string;
   readonly start: RunStarted;
 }
 
-/** The records in a folder, newest first. A folder that is not there has none. */
+/** Lists the run records in a folder, newest first. A missing folder counts as empty. */
 export async function runsIn(folder: string, cwd: string): Promise<readonly StoredRun[]> {
   const names = (await readdir(resolve(cwd, folder)).catch(() => [])).filter((name) => name.endsWith('.ndjson'));
   const runs: StoredRun[] = [];
@@ -25,8 +25,9 @@ export async function runsIn(folder: string, cwd: string): Promise<readonly Stor
   return orderBy(runs, [({ start }) => start.at], ['desc']);
 }
 
-/** A lab, or another cluster of the same name, has other addresses. */
+/** Compares the addresses as well as the name, because a lab or another cluster may have the same name. */
 export const isRunOf = (cluster: ClusterPlaces, { start }: StoredRun): boolean =>
   start.cluster.name === cluster.name && isSameCluster(start.cluster, cluster);
 
+/** Returns true for a record written by `export`, which removes all addresses. */
 export const isExport = ({ cluster }: RunStarted): boolean => addressesOf(cluster).length === 0;

@@ -8,26 +8,29 @@ import type { Io } from '../process/io.js';
 import { lastGreenBefore } from './last-green.js';
 import { RECORDS_FOLDER } from './stored-runs.js';
 
-/** The report waits for them. The next run goes on where this one stopped. */
-const MAX_JUDGED = 10;
+/** The report waits while earlier runs are evaluated, so their number is limited. The next run continues where this one stopped. */
+const MAX_EVALUATED_RUNS = 10;
 
-/** Gives each finding the changes since the last green run that touch its suspects. An earlier record never costs this run its report. */
+/**
+ * Adds to each finding the changes to its suspects since the last run that exited 0.
+ * If an earlier record cannot be read, it prints a warning and returns the run unchanged.
+ */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
   const { view, document, causes } = run;
   try {
-    const green = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_JUDGED);
+    const green = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
     if (green === undefined) return run;
-    const all = changesBetween(stateOf(green.view), stateOf(view));
-    const findings = new Map(
+    const allChanges = changesBetween(stateOf(green.view), stateOf(view));
+    const annotated = new Map(
       document.findings.map((finding): [Finding, Finding] => {
-        const changes = all.filter((change) => touchesAny(change, finding.culprits));
+        const changes = allChanges.filter((change) => touchesAny(change, finding.culprits));
         return [finding, changes.length === 0 ? finding : { ...finding, changes }];
       }),
     );
     return {
       ...run,
-      document: { ...document, findings: [...findings.values()] },
-      causes: new Map([...causes].map(([id, own]) => [id, own.map((finding) => findings.get(finding) ?? finding)])),
+      document: { ...document, findings: [...annotated.values()] },
+      causes: new Map([...causes].map(([id, causesOfCase]) => [id, causesOfCase.map((finding) => annotated.get(finding) ?? finding)])),
     };
   } catch (error) {
     stderr.write(`Failed to compare with the last green run: ${messageOf(error)}. Please see aisbf-check changes --debug.\n`);

@@ -9,7 +9,10 @@ import type { Io } from '../process/io.js';
 
 const SECTIONS = ['entry', 'mysql', 'redis'] as const;
 
-/** Where the addresses are set that findings ask to check. Findings hold no line: they are judged from a record, which outlives edits of the file. */
+/**
+ * Returns a line such as `mysql.url is set in aisbf-check.yaml:12` for each address that the advice of a finding mentions.
+ * Findings hold no line numbers themselves, because they come from a run record, which outlives edits of the cluster file.
+ */
 export async function addressLines(
   findings: readonly Pick<Finding, 'firstCheck' | 'likely' | 'waived'>[],
   cluster: Cluster,
@@ -18,16 +21,16 @@ export async function addressLines(
   const advice = findings
     .flatMap(({ firstCheck, likely = [], waived }) => (waived === null ? [firstCheck, ...likely.map(({ check }) => check)] : []))
     .join('\n');
-  const named = SECTIONS.filter((section) => cluster[section] !== undefined && advice.includes(`${section}.url`));
-  if (named.length === 0) return [];
+  const mentioned = SECTIONS.filter((section) => cluster[section] !== undefined && advice.includes(`${section}.url`));
+  if (mentioned.length === 0) return [];
   try {
     const file = await findClusterFile({ option: cluster.file, env, cwd });
     // A pipe cannot be read twice.
     if (!(await stat(file)).isFile()) return [];
     const source = readYaml(await readConfigurationText(file));
-    return named.map((section) => `${section}.url is set in ${shortPath(file, cwd)}:${source.valueAt([section, 'url']).line}`);
+    return mentioned.map((section) => `${section}.url is set in ${shortPath(file, cwd)}:${source.valueAt([section, 'url']).line}`);
   } catch {
-    // The file was removed during the run: the result stands without this hint.
+    // The file was removed during the run. The report is complete without this hint.
     return [];
   }
 }

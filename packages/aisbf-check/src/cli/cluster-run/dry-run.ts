@@ -21,7 +21,10 @@ interface PlanOptions {
   readonly shard?: ShardOf | undefined;
 }
 
-/** What a run would judge and take at most. Asks nothing: a contract that is found by asking is taken to be the first it may be. */
+/**
+ * Builds the output of `--plan`: the test cases of a run, with their usual and maximum cost. It sends nothing, so if the contract (the
+ * API that the nodes are expected to follow) would have to be detected, it assumes the first possible one.
+ */
 export function planDocument(cluster: Cluster, selected: Selected, { disambiguate, shard }: PlanOptions = {}): PlanDocument {
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) throw new Error('Failed to plan: there is no contract. Please report this.');
@@ -29,12 +32,12 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const ctx = { cluster, contract, seed: '' };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx);
-  const cells = plan.cells.map(({ cell }, at) => ({
+  const cells = plan.cells.map(({ cell }, index) => ({
     id: caseId(cell),
     check: cell.check,
     ...(cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {}),
-    ...(plan.costs[at] ?? { requests: 0, completions: 0 }),
-    usual: usual.costs[at] ?? { requests: 0, completions: 0 },
+    ...(plan.costs[index] ?? { requests: 0, completions: 0 }),
+    usual: usual.costs[index] ?? { requests: 0, completions: 0 },
   }));
   const tokens = plan.worstCase.completions * TOKENS_OF_ONE;
   const cost = costOf(tokens, cluster.budget ?? {});

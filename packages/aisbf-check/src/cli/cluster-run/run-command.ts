@@ -25,7 +25,7 @@ const DEFAULT_REPORTS = {
   gate: ['text', 'junit'],
 } as const satisfies Readonly<Record<string, readonly ReportFormat[]>>;
 
-/** What a run may take where nobody says, in milliseconds. */
+/** Returns the default time limit of a run in milliseconds, which depends on the size of its plan. */
 export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {
   const { planDocument } = await import('./dry-run.js');
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
@@ -46,14 +46,26 @@ async function withReference(subject: Subject, options: RunCommandOptions, io: I
   return { ...subject, cluster: against.candidate, against };
 }
 
-/** Probes the cluster and judges the responses, also those of a run that Ctrl-C ends early. */
-async function probe(
+async function readBothClusters(clusters: SeparateClusters, options: { signal: AbortSignal; timeoutMs: number; now: Date }) {
+  const { readClusters } = await import('./against/read-clusters.js');
+  return readClusters(clusters, options);
+}
+
+/** Adds to each finding what changed since the last green run. A run without findings does not load that code. */
+async function withRecentChanges(run: RunChecksResult, checks: Subject['checks'], io: Io): Promise<RunChecksResult> {
+  if (run.document.findings.length === 0) return run;
+  const { withChanges } = await import('../changes/with-changes.js');
+  return withChanges(run, checks, io);
+}
+
+/** Probes the cluster and evaluates the responses. A run that Ctrl-C ends early is evaluated too. */
+async function probeCluster(
   { cluster, checks, against }: GatedSubject,
   selected: Selected,
   options: RunCommandOptions,
   io: Io,
 ): Promise<RunChecksResult> {
-  // It judges a run: a plan does without.
+  // The import is lazy because it loads the evaluation code, which `--plan` does not need.
   const { readBaseline } = await import('../inputs/baseline.js');
   const narrowedTo = narrowedBy(selected, options.vantage);
   const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, known: checks, narrowedTo }, io);
@@ -62,12 +74,10 @@ async function probe(
   const progress = createProgress(io.stderr);
   using interrupt = onInterrupt(io.stderr);
   try {
-    const comparing =
-      against &&
-      (await (await import('./against/read-clusters.js')).readClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
+    const comparisonOptions = against && (await readBothClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
     const result = await runChecks({
       cluster,
-      ...comparing,
+      ...comparisonOptions,
       ...selected,
       seed: options.seed,
       vantage: options.vantage,
@@ -81,7 +91,7 @@ async function probe(
       onTestData: interrupt.onTestData,
       timeoutMs,
       onEvent(event) {
-        // bin/start.js tunes V8 by it.
+        // bin/start.js listens on this channel to tune V8 for the size of the run.
         if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
         progress.event(event);
       },
@@ -97,16 +107,19 @@ async function probe(
   }
 }
 
-/** What another package does with the result before the reports are written. @returns sections for the HTML report, as HTML */
+/**
+ * A hook for other packages, called with the result before the reports are written.
+ * @returns extra sections for the HTML report, as HTML
+ */
 export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 
-/** `140 tests, JUnit report in reports/junit.xml`. */
+/** Returns a line such as `140 tests, JUnit report in reports/junit.xml`. */
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
   const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
   return [plural(tests, 'test'), writtenWords(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 
-/** Runs `diagnose` or `gate` to its end: the cluster is probed and the responses are judged once, then every report is written. */
+/** Runs `diagnose` or `gate`: probes the cluster, evaluates the responses once, and writes every report. */
 export async function runCommand(
   name: keyof typeof DEFAULT_REPORTS,
   options: RunCommandOptions,
@@ -132,8 +145,8 @@ export async function runCommand(
     return printPlan(cluster, selected, { json: printsJson(outputs), all, disambiguate: options.disambiguate, shard: options.shard }, io);
   }
   await checkOutputs(outputs);
-  const run = await probe(subject, selected, options, io);
-  const result = run.document.findings.length === 0 ? run : await (await import('../changes/with-changes.js')).withChanges(run, checks, io);
+  const run = await probeCluster(subject, selected, options, io);
+  const result = await withRecentChanges(run, checks, io);
   const sections = (await afterRun?.(result)) ?? [];
   await writeFiles(outputs, result, { all, sections }, io);
   if (outputs.allure !== undefined) {

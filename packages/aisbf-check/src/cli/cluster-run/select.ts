@@ -15,19 +15,18 @@ import { checksByShortForm } from '../../specs/short-forms.js';
 import type { SelectionOptions } from '../options/run-options.js';
 import { UsageError } from '../process/exit-codes.js';
 
-/** What a run is narrowed to, as `runChecks` takes it. */
+/** The checks, nodes, routes, identities and specs that a run is limited to, in the form that `runChecks` takes. */
 export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities' | 'specs'> {
   readonly checks: readonly Check[];
 }
 
-/** Their ids. */
 export const idsOf = (things: readonly { readonly id: string }[]): readonly string[] => things.map(({ id }) => id);
 
-function demandKnown(kind: string, wanted: readonly string[] | undefined, known: readonly string[]): void {
-  for (const word of wanted ?? []) {
-    if (known.includes(word)) continue;
+function assertKnown(kind: string, wanted: readonly string[] | undefined, known: readonly string[]): void {
+  for (const name of wanted ?? []) {
+    if (known.includes(name)) continue;
     const choice = known.length === 0 ? 'Please omit it' : `Please choose one of: ${known.join(', ')}`;
-    throw new UsageError(`Failed to select the ${kind} ${word}: there is none${didYouMean(word, known)}. ${choice}.`);
+    throw new UsageError(`Failed to select the ${kind} ${name}: there is none${didYouMean(name, known)}. ${choice}.`);
   }
 }
 
@@ -39,16 +38,16 @@ function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptio
     const inFile = known.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
     return inFile.length > 0 ? inFile : [word];
   });
-  demandKnown(
+  assertKnown(
     'spec',
     names,
     known.map(({ name }) => name),
   );
-  demandKnown('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
+  assertKnown('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
   return selectedSpecs(specs, { specs: names, tags });
 }
 
-/** The contracts that the run may come to judge by: one where the file says it, else either. */
+/** Returns the contracts (expected node APIs) that the run may use: the declared one, or both if it must be detected. */
 export function possibleContracts(cluster: Cluster): readonly Contract[] {
   const declared = declaredContract(cluster);
   if (declared !== undefined) return [declared.contract];
@@ -56,47 +55,47 @@ export function possibleContracts(cluster: Cluster): readonly Contract[] {
   return ids.map((id) => contractFor(id, cluster.release));
 }
 
-/** Whether anything is left to judge; asks nothing of anybody. */
-function leavesSomething(cluster: Cluster, selected: Selected): boolean {
+/** Returns true if the selection leaves at least one test case. It sends no request. */
+function leavesTestCases(cluster: Cluster, selected: Selected): boolean {
   const selection = selectionOf(selected);
   return possibleContracts(cluster).some((contract) => leavesCases(selected.checks, { cluster, contract, seed: '' }, selection));
 }
 
-const wordsOf = (options: SelectionOptions): string =>
+const describeFilters = (options: SelectionOptions): string =>
   (['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag'] as const)
     .flatMap((name) => (options[name] === undefined ? [] : [`--${name} ${options[name].join(',')}`]))
     .join(' ');
 
 /**
- * What a command line selects.
- * @throws {UsageError} where it names something that is not there, or leaves nothing to judge
+ * Applies the filter options of a command line, such as `--check` and `--node`.
+ * @throws {UsageError} if an option names something unknown, or if no test case is left
  */
-export function select(all: readonly Check[], cluster: Cluster, options: SelectionOptions): Selected {
-  demandKnown('check', options.check, idsOf(all));
-  demandKnown('check to skip:', options.skip, idsOf(all));
-  demandKnown('node', options.node, idsOf(cluster.nodes));
-  demandKnown('route', options.route, idsOf(cluster.routes));
-  demandKnown('identity', options.identity, idsOf(cluster.identities));
+export function select(checks: readonly Check[], cluster: Cluster, options: SelectionOptions): Selected {
+  assertKnown('check', options.check, idsOf(checks));
+  assertKnown('check to skip:', options.skip, idsOf(checks));
+  assertKnown('node', options.node, idsOf(cluster.nodes));
+  assertKnown('route', options.route, idsOf(cluster.routes));
+  assertKnown('identity', options.identity, idsOf(cluster.identities));
   const isWanted = ({ id }: Check): boolean => (options.check?.includes(id) ?? true) && options.skip?.includes(id) !== true;
   const selected: Selected = {
-    checks: all.filter(isWanted),
-    skipped: idsOf(all.filter((check) => !isWanted(check))),
+    checks: checks.filter(isWanted),
+    skipped: idsOf(checks.filter((check) => !isWanted(check))),
     nodes: options.node,
     routes: options.route,
     identities: options.identity,
     specs: specNames(cluster, options),
   };
-  const words = wordsOf(options);
-  if (words !== '' && !leavesSomething(cluster, selected)) {
+  const filters = describeFilters(options);
+  if (filters !== '' && !leavesTestCases(cluster, selected)) {
     throw new UsageError(
-      `Failed to select anything: no test case is left with ${words}. Please use fewer filters, or select checks that cover them.`,
+      `Failed to select anything: no test case is left with ${filters}. Please use fewer filters, or select checks that cover them.`,
     );
   }
   return selected;
 }
 
-/** What a run of this selection is narrowed to, as its record says it. */
+/** Returns the selection and the vantage point (where the run is made from) in the form that a run record stores. */
 export function narrowedBy(selected: Selected, vantage: string | undefined): Narrowed {
   const selection = selectionOf(selected);
-  return { ...omitUndefined({ selection, vantage }) };
+  return omitUndefined({ selection, vantage });
 }

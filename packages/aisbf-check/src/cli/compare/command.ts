@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import type { Io } from '../process/io.js';
 
-/** `compare BEFORE AFTER`: what changed between two runs. */
+/** Defines `compare BEFORE AFTER`, which compares the findings and results of two stored runs. */
 export function compareCommand(io: Io): Command {
   return new Command('compare')
     .description('compare two stored runs: new, ongoing and resolved findings, test cases with another result')
     .argument('<before>', 'the run record of the earlier run (NDJSON)')
-    .argument('<after>', 'that of the later run')
+    .argument('<after>', 'the run record of the later run')
     .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
-    .option('--json', 'print one JSON document on stdout instead of the lines')
+    .option('--json', 'print one JSON document on stdout instead of text')
     .action(async (before: string, after: string, options: { readonly cluster?: string; readonly json?: true }) => {
       const { compare } = await import('./run.js');
       await compare([before, after], options, io);

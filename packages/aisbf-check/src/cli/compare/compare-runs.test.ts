@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 
 describe('two runs', () => {
-  it('a failure that came: its finding is new, and its test cases fail that passed', () => {
+  it('reports a new failure as a new finding with newly failing test cases', () => {
     const { added, ongoing, resolved, changed } = compareRuns(healthy, failing);
     expect([added.map(({ id }) => id), ongoing, resolved]).toEqual([['node-on-another-database'], [], []]);
     expect(changed.filter(({ after }) => after === 'fail')).toHaveLength(13);
@@ -29,12 +29,12 @@ describe('two runs', () => {
     );
   });
 
-  it('one that went: resolved', () => {
+  it('reports a failure that is gone as resolved', () => {
     const { added, resolved } = compareRuns(failing, healthy);
     expect([added, resolved.map(({ id }) => id)]).toEqual([[], ['node-on-another-database']]);
   });
 
-  it('with themselves: ongoing, and nothing changed', () => {
+  it('reports only ongoing findings when a run is compared with itself', () => {
     expect(compareRuns(failing, failing)).toMatchObject({
       added: [],
       ongoing: [{ id: 'node-on-another-database' }],
@@ -66,7 +66,7 @@ describe('a baseline', () => {
     expect(applyBaseline(explaining('login'), baseline, now)).toMatchObject([{ waived: { baseline: 'night.ndjson' } }]);
   });
 
-  it('one that became more severe, or that concerns another node, is new', () => {
+  it('a finding is new if it became more severe or concerns another node', () => {
     const warnings = known().map((finding) => ({ ...finding, severity: 'warning' as const }));
     const ofOthers = known().map((finding) => ({ ...finding, culprits: [{ factor: 'node' as const, level: 'n2' }] }));
     for (const findings of [warnings, ofOthers]) expect(applyBaseline(known(), { name: 'night.ndjson', findings }, now)).toEqual(known());

@@ -3,26 +3,26 @@ import { readableCaseId } from '../../report/specs/readable-id.js';
 import { plural } from '../../report/words.js';
 import type { ChangedCase, Comparison } from './compare-runs.js';
 
-/** Changed test cases that are named; the rest is counted. */
-const MAX_CASES = 12;
+/** At most this many changed test cases are listed. The others are only counted. */
+const MAX_LISTED_CASES = 12;
 
-const lines = (word: string, findings: readonly Finding[]): readonly string[] =>
-  findings.map(({ severity, title }) => `${word.padEnd(9)} ${severity.padEnd(8)} ${title}`);
+const findingLines = (label: string, findings: readonly Finding[]): readonly string[] =>
+  findings.map(({ severity, title }) => `${label.padEnd(9)} ${severity.padEnd(8)} ${title}`);
 
 const caseLine = ({ id, before, after }: ChangedCase): string => `  ${readableCaseId(id)}  ${before} -> ${after}`;
 
-/** What changed between two runs, the new findings first. Ends with a newline. */
+/** Renders the comparison of two runs as text, with the new findings first and a newline at the end. */
 export function comparisonText({ added, ongoing, resolved, changed, unmatched }: Comparison): string {
-  const worse = changed.filter(({ after }) => after === 'fail');
-  const better = changed.filter(({ before, after }) => before === 'fail' && after === 'pass');
-  const shown = [...worse, ...better].slice(0, MAX_CASES);
-  const hidden = worse.length + better.length - shown.length;
+  const newlyFailing = changed.filter(({ after }) => after === 'fail');
+  const passingAgain = changed.filter(({ before, after }) => before === 'fail' && after === 'pass');
+  const shown = [...newlyFailing, ...passingAgain].slice(0, MAX_LISTED_CASES);
+  const hidden = newlyFailing.length + passingAgain.length - shown.length;
   return [
-    ...lines('NEW', added),
-    ...lines('ONGOING', ongoing),
-    ...lines('RESOLVED', resolved),
+    ...findingLines('NEW', added),
+    ...findingLines('ONGOING', ongoing),
+    ...findingLines('RESOLVED', resolved),
     ...(added.length + ongoing.length + resolved.length === 0 ? ['no finding in either run'] : []),
-    `newly failing: ${plural(worse.length, 'test case')}; passing again: ${better.length}`,
+    `newly failing: ${plural(newlyFailing.length, 'test case')}; passing again: ${passingAgain.length}`,
     ...shown.map(caseLine),
     ...(hidden === 0 ? [] : [`  … and ${plural(hidden, 'test case')} more`]),
     ...(unmatched === 0 ? [] : [`in one of the runs only: ${plural(unmatched, 'test case')}`]),

@@ -6,15 +6,15 @@ import type { Io } from '../process/io.js';
 import { compareRuns } from './compare-runs.js';
 import { comparisonText } from './comparison-text.js';
 
-/** Prints what changed between two runs. Ends with 1 where a finding is new. */
+/** Prints what changed between two runs. Exits 1 if the later run has a new finding that is not waived. */
 export async function compare(
   [before, after]: readonly [string, string],
   { cluster, json }: { readonly cluster?: string; readonly json?: true },
   io: Io,
 ): Promise<void> {
   const checks = await checksHere(cluster, io);
-  const judged = async (path: string) => assessOnItsDay(await readNamedRecord(path, io.cwd), checks, { recordPath: path });
-  const comparison = compareRuns(await judged(before), await judged(after));
+  const assessRecord = async (path: string) => assessOnItsDay(await readNamedRecord(path, io.cwd), checks, { recordPath: path });
+  const comparison = compareRuns(await assessRecord(before), await assessRecord(after));
   io.stdout.write(json ? `${JSON.stringify({ version: 1, ...comparison }, null, 2)}\n` : terminalText(comparisonText(comparison)));
   io.end(comparison.added.some(({ waived }) => waived === null) ? 1 : 0);
 }

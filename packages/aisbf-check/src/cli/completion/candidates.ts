@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
 import { outputFormats } from '../options/report-options.js';
 
-/** Lists of words that are looked up only where they are asked for. */
+/** Sources of shell completions. The functions are called only when their values are needed. */
 export interface WordSources {
   readonly checks: () => Promise<readonly string[]>;
   readonly pages: () => Promise<readonly string[]>;
@@ -9,21 +9,25 @@ export interface WordSources {
   readonly shells: readonly string[];
 }
 
-const NAMES_OF: Readonly<Record<string, 'nodes' | 'routes' | 'identities'>> = { node: 'nodes', route: 'routes', identity: 'identities' };
+const SECTION_BY_OPTION: Readonly<Record<string, 'nodes' | 'routes' | 'identities'>> = {
+  node: 'nodes',
+  route: 'routes',
+  identity: 'identities',
+};
 
-async function valuesOf(command: Command, option: Option, sources: WordSources): Promise<readonly string[]> {
+async function optionValues(command: Command, option: Option, sources: WordSources): Promise<readonly string[]> {
   if (option.argChoices !== undefined) return option.argChoices;
   const name = option.attributeName();
-  // Of the lab, nodes are a number.
-  const kind = command.name() === 'lab' ? undefined : NAMES_OF[name];
+  // For `lab`, the option takes a number of nodes and not their ids.
+  const kind = command.name() === 'lab' ? undefined : SECTION_BY_OPTION[name];
   if (kind !== undefined) return sources.names(kind);
   if (name === 'check' || name === 'skip') return sources.checks();
   if (name === 'report') return outputFormats;
   return name === 'allow' ? ['spends', 'mutates', 'harm'] : [];
 }
 
-/** The last of words separated by commas is completed, those before it stand. */
-function afterComma(current: string, words: readonly string[]): readonly string[] {
+/** Completes the last item of a comma-separated list, and keeps the items before it. */
+function completeListItem(current: string, words: readonly string[]): readonly string[] {
   const before = current.slice(0, current.lastIndexOf(',') + 1);
   const taken = new Set(before.split(','));
   return words.filter((word) => !taken.has(word)).map((word) => `${before}${word}`);
@@ -39,13 +43,14 @@ async function candidatesFor(program: Command, words: readonly string[], sources
   const command = program.commands.find((one) => one.name() === name);
   if (command === undefined) return name === 'help' ? program.commands.map((one) => one.name()) : [];
   const option = command.options.find(({ long, short }) => [long, short].includes(words.at(-2)));
-  if (option !== undefined && (option.required || option.optional)) return afterComma(current, await valuesOf(command, option, sources));
+  if (option !== undefined && (option.required || option.optional))
+    return completeListItem(current, await optionValues(command, option, sources));
   if (current.startsWith('-')) return [...command.options.flatMap(({ long }) => long ?? []), '--help'];
   if (name === 'explain') return sources.pages();
   return name === 'completion' ? sources.shells : [];
 }
 
-/** What the last of these words, the one at the cursor, may become. Empty: a file, or nothing that is known. */
+/** Returns the completions for the last word, which is at the cursor. If there are none, the shell completes file names. */
 export async function complete(program: Command, words: readonly string[], sources: WordSources): Promise<readonly string[]> {
   const current = words.at(-1) ?? '';
   const candidates = await candidatesFor(program, words, sources);

@@ -2,24 +2,24 @@ import { z } from 'zod';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 
-const ids = z
+const idsSchema = z
   .array(z.looseObject({ id: z.string() }).nullable().catch(null))
-  .transform((things) => things.flatMap((thing) => (thing === null ? [] : [thing.id])))
+  .transform((entries) => entries.flatMap((entry) => (entry === null ? [] : [entry.id])))
   .catch([]);
-const names = z.looseObject({ nodes: ids, routes: ids, identities: ids });
+const namesSchema = z.looseObject({ nodes: idsSchema, routes: idsSchema, identities: idsSchema });
 
 export type ClusterNames = Readonly<Record<'nodes' | 'routes' | 'identities', readonly string[]>>;
 
-const NONE: ClusterNames = { nodes: [], routes: [], identities: [] };
+const NO_NAMES: ClusterNames = { nodes: [], routes: [], identities: [] };
 
-/** Names in a cluster file, which need not be whole: no variable is looked up, for in the shell at hand it may not be set. */
+/** Reads the ids in a cluster file for shell completion. The file may be incomplete, and variables are not resolved because they may be unset. */
 export async function clusterNames(file: string): Promise<ClusterNames> {
   let text: string;
   try {
     text = await readConfigurationText(file);
   } catch {
-    // There is nothing to complete from; the command itself says what is wrong with the file.
-    return NONE;
+    // Completion stays silent. The command itself reports what is wrong with the file.
+    return NO_NAMES;
   }
-  return names.safeParse(readYaml(text).value).data ?? NONE;
+  return namesSchema.safeParse(readYaml(text).value).data ?? NO_NAMES;
 }

@@ -2,7 +2,7 @@ import { Argument, Command } from 'commander';
 import type { Io } from '../process/io.js';
 import { SCRIPTS, SHELLS, type Shell } from './scripts.js';
 
-/** `completion SHELL`: the script that makes a shell complete our words. */
+/** Defines `completion SHELL`, which prints a shell completion script. */
 export function completionCommand(io: Io): Command {
   return new Command('completion')
     .description('print a script that makes a shell complete commands, check ids and the names in the cluster file')
@@ -13,10 +13,13 @@ export function completionCommand(io: Io): Command {
     });
 }
 
-/** `complete -- WORDS`, for those scripts: what the last word may become. @param program the whole tree, as the words need it */
-export function completeCommand(io: Io, program: (words: readonly string[]) => Promise<Command>): Command {
+/**
+ * Defines the hidden command `complete -- WORDS`, which the completion scripts call to get the candidates for the last word.
+ * @param buildProgram builds the command tree for these words
+ */
+export function completeCommand(io: Io, buildProgram: (words: readonly string[]) => Promise<Command>): Command {
   return new Command('complete').argument('[words...]').action(async (words: readonly string[]) => {
     const { printCompletions } = await import('./run.js');
-    await printCompletions(await program(words), words, io);
+    await printCompletions(await buildProgram(words), words, io);
   });
 }

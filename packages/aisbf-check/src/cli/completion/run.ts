@@ -8,11 +8,11 @@ import { complete } from './candidates.js';
 import { clusterNames } from './cluster-names.js';
 import { SHELLS } from './scripts.js';
 
-/** Prints what the last word may become, one a line. */
+/** Prints the shell completions for the last word, one per line. */
 export async function printCompletions(program: Command, words: readonly string[], io: Io): Promise<void> {
-  const named = words[words.indexOf('--cluster') + 1];
-  const option = words.includes('--cluster') && words.at(-1) !== named ? named : undefined;
-  const file = resolve(io.cwd, option ?? (io.env[CLUSTER_VARIABLE] || DEFAULT_CLUSTER_FILE));
+  const wordAfterOption = words[words.indexOf('--cluster') + 1];
+  const clusterOption = words.includes('--cluster') && words.at(-1) !== wordAfterOption ? wordAfterOption : undefined;
+  const file = resolve(io.cwd, clusterOption ?? (io.env[CLUSTER_VARIABLE] || DEFAULT_CLUSTER_FILE));
   const candidates = await complete(program, words, {
     checks: async () => (await checksFor(file)).map(({ id }) => id),
     pages: async () => pageIds(),

@@ -1,4 +1,4 @@
-/** Shells that completion is written for. */
+/** The shells that have a completion script. */
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
@@ -24,5 +24,5 @@ const FISH = `# aisbf-check completion fish > ~/.config/fish/completions/aisbf-c
 complete -c aisbf-check -a '(aisbf-check complete -- (commandline -opc)[2..-1] (commandline -ct) 2>/dev/null)'
 `;
 
-/** What a shell reads to complete our words: it asks \`aisbf-check complete\` for them, so nothing in it grows old. */
+/** The completion script of each shell. Each one calls `aisbf-check complete` for its candidates, so it never becomes outdated. */
 export const SCRIPTS: Readonly<Record<Shell, string>> = { bash: BASH, zsh: ZSH, fish: FISH };

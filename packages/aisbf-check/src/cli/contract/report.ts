@@ -6,22 +6,24 @@ import { type Style, styleOf } from '../../report/style.js';
 import { plural } from '../../report/words.js';
 import { wrap } from '../../report/wrap.js';
 
+/** The result of `contract verify`, which compares the behaviours of one node with those of known AISBF releases. */
 export interface Verified {
   readonly url: string;
   readonly releases: readonly Release[];
-  /** The likest first. */
+  /** All releases, the best match first. */
   readonly order: readonly Likeness[];
-  /** The likest ones, between which nothing that was seen tells; none where the node is like no release. */
+  /** The best matches, which no observation distinguishes. Empty if the node matches no release. */
   readonly like: readonly Likeness[];
+  /** One observation for each behaviour. Its `gap` is the reason why the behaviour could not be observed. */
   readonly sights: readonly Sight[];
 }
 
-const and = (words: readonly string[]): string =>
+const joinWithAnd = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
-const namesOf = (some: readonly Likeness[]): string => and(some.map(({ name }) => name));
+const namesOf = (matches: readonly Likeness[]): string => joinWithAnd(matches.map(({ name }) => name));
 
-/** Where there are more, nobody reads them one by one. */
-const FEW = 6;
+/** Longer lists of behaviours are cut or only counted. */
+const MAX_LISTED_BEHAVIOURS = 6;
 
 function headline({ url, order: [best], like }: Verified): string {
   if (best === undefined || best.of === 0) return `${url} matches no known release: it showed nothing to compare`;
@@ -31,38 +33,39 @@ function headline({ url, order: [best], like }: Verified): string {
   return `${url} behaves like AISBF ${namesOf(like)}${like.length > 1 ? ' alike' : ''}: ${same} of ${of} behaviours`;
 }
 
-/** What would tell the likest apart, or what tells the next from them. */
-function neighbours({ releases, order, like, sights }: Verified): readonly string[] {
+/** Names the behaviours that would distinguish equally good matches, or those that distinguish the best match from the next one. */
+function distinctionNotes({ releases, order, like, sights: observations }: Verified): readonly string[] {
   const [best] = like;
   if (best === undefined) return [];
   const titles = (ids: readonly string[]): string => {
-    const known = sights.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
-    return known.length > FEW ? plural(known.length, 'behaviour') : known.join('; ');
+    const known = observations.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
+    return known.length > MAX_LISTED_BEHAVIOURS ? plural(known.length, 'behaviour') : known.join('; ');
   };
   const releaseOf = (name: string): Release | undefined => releases.find((one) => one.name === name);
-  const [own, twin] = [releaseOf(best.name), releaseOf(like[1]?.name ?? '')];
-  if (own !== undefined && twin !== undefined) return [`only this would tell them apart: ${titles(tellingApart(own, twin))}`];
+  const [bestRelease, tiedRelease] = [releaseOf(best.name), releaseOf(like[1]?.name ?? '')];
+  if (bestRelease !== undefined && tiedRelease !== undefined)
+    return [`only this would tell them apart: ${titles(tellingApart(bestRelease, tiedRelease))}`];
   const next = order.find(({ facts }) => facts > best.facts);
   if (next === undefined || best.departures.length > 0) return [];
-  const equal = order.filter((one) => titles(one.departures.map(({ id }) => id)) === titles(next.departures.map(({ id }) => id)));
-  return [`distinguished from ${namesOf(equal)} by: ${titles(next.departures.map(({ id }) => id))}`];
+  const runnersUp = order.filter((one) => titles(one.departures.map(({ id }) => id)) === titles(next.departures.map(({ id }) => id)));
+  return [`distinguished from ${namesOf(runnersUp)} by: ${titles(next.departures.map(({ id }) => id))}`];
 }
 
-function hints({ releases, like, sights }: Verified): readonly string[] {
-  const said: string[] = [];
-  const version = sights.find(({ id }) => id === 'version')?.seen;
+function hints({ releases, like, sights: observations }: Verified): readonly string[] {
+  const notes: string[] = [];
+  const version = observations.find(({ id }) => id === 'version')?.seen;
   if (like.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
-    said.push(`it reports an unknown version (${and(releases.map(({ name }) => name))})`);
-  if (userUnknown(sights))
-    said.push(
-      `it treats the token of --user-token like a made-up one: either that token is wrong, or the node does not see the database that it is in (${and(releasesWith('mysql-unusable'))} cannot open MySQL)`,
+    notes.push(`it reports an unknown version (${joinWithAnd(releases.map(({ name }) => name))})`);
+  if (userUnknown(observations))
+    notes.push(
+      `it treats the token of --user-token like a made-up one: either that token is wrong, or the node does not see the database that it is in (${joinWithAnd(releasesWith('mysql-unusable'))} cannot open MySQL)`,
     );
   if (like.some(({ name }) => name.endsWith('-repaired')))
-    said.push('-repaired: the release with its MySQL connection repaired (aisbf-check explain released-nodes)');
-  return said;
+    notes.push('-repaired: the release with its MySQL connection repaired (aisbf-check explain released-nodes)');
+  return notes;
 }
 
-const GAPS: Readonly<Record<Gap, string>> = {
+const GAP_REASONS: Readonly<Record<Gap, string>> = {
   'needs-user': 'because no user was given (--user-token and --username)',
   'none-here': 'because the node has nothing to show it on',
   limited: 'because it rate-limits clients (429); try again in an hour',
@@ -71,43 +74,46 @@ const GAPS: Readonly<Record<Gap, string>> = {
   unsteady: 'because its responses vary: several nodes are behind this address; please probe each by its own address',
 };
 
-/** Gaps of which each has a why of its own. */
-const TELLING: ReadonlySet<string> = new Set<Gap>(['no-answer', 'unsteady']);
+/** For these gaps, the report also prints the reason of each behaviour. */
+const GAPS_WITH_DETAILS: ReadonlySet<string> = new Set<Gap>(['no-answer', 'unsteady']);
 
-function unseen(sights: readonly Sight[]): readonly string[] {
-  return Object.entries(GAPS).flatMap(([gap, words]) => {
-    const those = sights.filter((sight) => sight.gap === gap);
-    if (those.length === 0) return [];
+function unobservedLines(observations: readonly Sight[]): readonly string[] {
+  return Object.entries(GAP_REASONS).flatMap(([gap, reason]) => {
+    const unobserved = observations.filter((observation) => observation.gap === gap);
+    if (unobserved.length === 0) return [];
     return [
       '',
-      `? ${those.length} not seen ${words}:`,
-      ...those.map(({ title, why }) => `    ${title}${TELLING.has(gap) && why !== undefined ? `: ${oneLine(why)}` : ''}`),
+      `? ${unobserved.length} not seen ${reason}:`,
+      ...unobserved.map(({ title, why }) => `    ${title}${GAPS_WITH_DETAILS.has(gap) && why !== undefined ? `: ${oneLine(why)}` : ''}`),
     ];
   });
 }
 
-const departure = (style: Style, name: string, { title, citation, expected, seen }: Departure): readonly string[] => [
+const differenceLines = (style: Style, name: string, { title, citation, expected, seen }: Departure): readonly string[] => [
   '',
   style.red(`✗ ${title}`) + style.dim(`  docs/internals/aisbf ${citation}`),
   `    ${`${name}:`.padEnd(8)} ${expected}`,
   `    ${'here:'.padEnd(Math.max(8, name.length + 1))} ${oneLine(seen)}`,
 ];
 
-/** What came of it, for a person. */
+/** Renders the result of `contract verify` for a terminal. */
 export function verifyReport(
-  verified: Verified,
+  result: Verified,
   { color, width = 120 }: { readonly color: boolean; readonly width: number | undefined },
 ): string {
   const style = styleOf(color);
-  const [best] = verified.order;
-  const lines = [style.bold(headline(verified))];
-  for (const note of [...neighbours(verified), ...hints(verified)]) lines.push(style.dim(`  ${wrap(note, width, 2)}`));
-  if (best !== undefined && best.departures.length > 0 && verified.like.length === 0) {
+  const [best] = result.order;
+  const lines = [style.bold(headline(result))];
+  for (const note of [...distinctionNotes(result), ...hints(result)]) lines.push(style.dim(`  ${wrap(note, width, 2)}`));
+  if (best !== undefined && best.departures.length > 0 && result.like.length === 0) {
     const { length } = best.departures;
-    lines.push('', `${plural(length, 'behaviour')} depart from it${length > FEW ? `, the first ${FEW} of them` : ''}:`);
+    lines.push(
+      '',
+      `${plural(length, 'behaviour')} differ from it${length > MAX_LISTED_BEHAVIOURS ? `, the first ${MAX_LISTED_BEHAVIOURS} of them` : ''}:`,
+    );
   }
-  const shown = verified.like.length === 0 ? best?.departures.slice(0, FEW) : best?.departures;
-  for (const one of shown ?? []) lines.push(...departure(style, best?.name ?? '', one));
-  lines.push(...unseen(verified.sights));
+  const listedDifferences = result.like.length === 0 ? best?.departures.slice(0, MAX_LISTED_BEHAVIOURS) : best?.departures;
+  for (const difference of listedDifferences ?? []) lines.push(...differenceLines(style, best?.name ?? '', difference));
+  lines.push(...unobservedLines(result.sights));
   return `${lines.join('\n')}\n`;
 }

@@ -8,21 +8,21 @@ import { closedDoor } from './precondition.js';
 import { type Verified, verifyReport } from './report.js';
 import { nodeOf, type VerifyOptions } from './target-node.js';
 
-/** Below this share of what was asked there is no likeness to speak of. */
-const ALIKE = 0.5;
+/** A node matches a release only if more than this share of the compared behaviours are equal. */
+const MIN_MATCH_RATIO = 0.5;
 
-/** The likest, and those that nothing seen tells from it. */
-function alike(order: readonly Likeness[]): readonly Likeness[] {
-  const [best] = order;
-  if (best === undefined || best.same <= best.of * ALIKE) return [];
-  return order.filter(({ facts, same }) => facts === best.facts && same === best.same);
+/** Returns the best matching release and all that are tied with it. `same` of `of` behaviours are equal, and `facts` counts differences. */
+function bestMatches(ranking: readonly Likeness[]): readonly Likeness[] {
+  const [best] = ranking;
+  if (best === undefined || best.same <= best.of * MIN_MATCH_RATIO) return [];
+  return ranking.filter(({ facts, same }) => facts === best.facts && same === best.same);
 }
 
-/** 0: it is a release's equal in everything that was asked; 1: it departs; 2: something could not be seen. */
-function exitCodeOf(best: Likeness | undefined, sights: readonly Sight[]): 0 | 1 | 2 {
+/** Returns 0 if the node equals a release in every behaviour, 1 if it differs, and 2 if a behaviour could not be observed. */
+function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]): 0 | 1 | 2 {
   if (best === undefined || best.of === 0) return 2;
   if (best.departures.length > 0) return 1;
-  return sights.some(({ gap }) => gap !== undefined && gap !== 'needs-user') ? 2 : 0;
+  return observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user') ? 2 : 0;
 }
 
 function documentOf({ url, order, like, sights }: Verified, exitCode: number, problem: string | null): object {
@@ -41,37 +41,38 @@ function documentOf({ url, order, like, sights }: Verified, exitCode: number, pr
   };
 }
 
-async function askAll(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
-  const line = movingLine(io.stderr);
-  let asked = 0;
-  const first = await look(node, behaviours, ({ title }) => {
-    asked += 1;
-    line.show(`sent ${asked} of ${behaviours.length} · ${title}`);
+/** Probes every behaviour once, then repeats those that differ from the best match, to see whether the difference is stable. */
+async function probeBehaviours(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
+  const progress = movingLine(io.stderr);
+  let sent = 0;
+  const firstPass = await look(node, behaviours, ({ title }) => {
+    sent += 1;
+    progress.show(`sent ${sent} of ${behaviours.length} · ${title}`);
   });
-  // What is like no release is no node, and what answers no more does not answer again.
-  const [best] = first.some(({ gap }) => gap === 'given-up') ? [] : alike(likest(releases, first));
-  const departing = best?.departures.map(({ id }) => id) ?? [];
-  if (departing.length > 0) line.show(`repeating ${departing.length} that differ`);
-  const sights = await steadied(node, behaviours, first, new Set(departing));
-  line.clear();
-  // A response that departs from every release is printed, and may quote a provider's URL or key.
+  // Nothing is repeated if the server matches no release (it is not a node) or has stopped responding.
+  const [best] = firstPass.some(({ gap }) => gap === 'given-up') ? [] : bestMatches(likest(releases, firstPass));
+  const differingIds = best?.departures.map(({ id }) => id) ?? [];
+  if (differingIds.length > 0) progress.show(`repeating ${differingIds.length} that differ`);
+  const observations = await steadied(node, behaviours, firstPass, new Set(differingIds));
+  progress.clear();
+  // A response that differs from every release is printed, and may quote a provider's URL or key.
   const redactor = new Redactor();
-  return sights.map((sight) => ({ ...sight, seen: sight.seen && redactor.text(sight.seen) }));
+  return observations.map((observation) => ({ ...observation, seen: observation.seen && redactor.text(observation.seen) }));
 }
 
-/** Asks a node everything that can be asked without harm, and prints which release it is like. */
+/** Sends a node every probe that has no side effects, and prints which AISBF release it behaves like. */
 export async function verifyContract(options: VerifyOptions, io: Io): Promise<void> {
   const node = await nodeOf(options, io.env);
   try {
     const releases = knownReleases();
     const problem = await closedDoor(node, releases);
-    const sights = problem === undefined ? await askAll(node, releases, io) : [];
+    const sights = problem === undefined ? await probeBehaviours(node, releases, io) : [];
     const order = problem === undefined ? likest(releases, sights) : [];
-    const verified: Verified = { url: node.url, releases, order, like: alike(order), sights };
+    const result: Verified = { url: node.url, releases, order, like: bestMatches(order), sights };
     const exitCode = exitCodeOf(order[0], sights);
     if (problem !== undefined) io.stderr.write(`${problem}\n`);
-    if (options.json) io.stdout.write(`${JSON.stringify(documentOf(verified, exitCode, problem ?? null), null, 2)}\n`);
-    else if (problem === undefined) io.stdout.write(terminalText(verifyReport(verified, reportStyle(io))));
+    if (options.json) io.stdout.write(`${JSON.stringify(documentOf(result, exitCode, problem ?? null), null, 2)}\n`);
+    else if (problem === undefined) io.stdout.write(terminalText(verifyReport(result, reportStyle(io))));
     io.end(exitCode);
   } finally {
     await node.dispatcher?.close();

@@ -20,28 +20,28 @@ export interface VerifyOptions {
   readonly json?: true;
 }
 
-/** Of the way through a proxy. */
-const LIMITS = { connectTimeoutMs: 10_000, headersTimeoutMs: 60_000 };
+/** These limits apply to the tunnel through a proxy. */
+const TUNNEL_LIMITS = { connectTimeoutMs: 10_000, headersTimeoutMs: 60_000 };
 
-/** What an HTTP header can carry. */
-const SENDABLE = /^[\x21-\x7e]+$/;
+/** Matches tokens that an HTTP header can carry. */
+const HEADER_SAFE = /^[\x21-\x7e]+$/;
 
-/** A token as given, or `${NAME}` of the environment. */
-function secretOf(option: string, given: string, env: Io['env']): string {
+/** Returns the token of an option. The value `${NAME}` is read from the environment. */
+function readToken(option: string, given: string, env: Io['env']): string {
   const name = /^\$\{(\w+)\}$/.exec(given)?.[1];
   const value = name === undefined ? given : env[name];
-  const from = name === undefined ? 'it' : `$${name}`;
+  const source = name === undefined ? 'it' : `$${name}`;
   if (value === undefined) throw new UsageError(`Failed to read ${option}: there is no ${name} in the environment. Please set it.`);
-  if (value === '') throw new UsageError(`Failed to read ${option}: ${from} is empty. Please give a token.`);
-  if (!SENDABLE.test(value))
+  if (value === '') throw new UsageError(`Failed to read ${option}: ${source} is empty. Please give a token.`);
+  if (!HEADER_SAFE.test(value))
     throw new UsageError(
-      `Failed to read ${option}: ${from} holds a space, a line break or another character that no header can carry. Please copy it again.`,
+      `Failed to read ${option}: ${source} holds a space, a line break or another character that no header can carry. Please copy it again.`,
     );
   return unquoted(value);
 }
 
-/** Everything up to the path; a query belongs to no node. */
-function addressOf(given: string): string {
+/** Validates `--url`, and returns its origin and path without a trailing slash. */
+function parseNodeUrl(given: string): string {
   const url = /^https?:\/\//i.test(given) && URL.canParse(given) ? new URL(given) : undefined;
   if (url === undefined) {
     throw new UsageError(
@@ -49,7 +49,7 @@ function addressOf(given: string): string {
     );
   }
   if (url.username !== '' || url.password !== '' || url.search !== '' || url.hash !== '') {
-    // Not repeated: it may hold a password.
+    // The message does not quote the URL, which may hold a password.
     throw new UsageError(
       "Failed to read --url: it holds a login, a query or a fragment. Please give the node's address alone, like http://10.0.0.1:17765.",
     );
@@ -57,7 +57,7 @@ function addressOf(given: string): string {
   return `${url.origin}${url.pathname.replace(/\/+$/, '')}`;
 }
 
-async function authority(path: string): Promise<string> {
+async function readCaFile(path: string): Promise<string> {
   try {
     return await readConfigurationText(path);
   } catch (error) {
@@ -66,23 +66,26 @@ async function authority(path: string): Promise<string> {
   }
 }
 
-/** Connections to the node: directly whatever the environment says, or by CONNECT through the proxy that `--proxy` names. */
-function dispatcherTo(address: string, trusted: { readonly ca?: string }, said: string | undefined, env: Io['env']): Agent {
-  const server = said === undefined || said === NO_PROXY_AT_ALL ? undefined : proxyFor(address, saidProxy(said, env));
-  if (server === undefined) return new Agent({ connect: trusted });
-  const direct = buildConnector(trusted);
-  return new Agent({ connect: throughTunnel(server, new URL(address), { limits: LIMITS, lookup }, direct) });
+/** Connects by CONNECT through the proxy of `--proxy`. Without that option it connects directly, and ignores the proxy variables. */
+function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, proxyOption: string | undefined, env: Io['env']): Agent {
+  const server = proxyOption === undefined || proxyOption === NO_PROXY_AT_ALL ? undefined : proxyFor(address, saidProxy(proxyOption, env));
+  if (server === undefined) return new Agent({ connect: tlsOptions });
+  const direct = buildConnector(tlsOptions);
+  return new Agent({ connect: throughTunnel(server, new URL(address), { limits: TUNNEL_LIMITS, lookup }, direct) });
 }
 
-/** The node that the command line names. @throws UsageError */
+/**
+ * Builds the node that `contract verify` probes from the command line options.
+ * @throws {UsageError} if an option is invalid
+ */
 export async function nodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, env: Io['env']): Promise<Node> {
-  const address = addressOf(url);
+  const address = parseNodeUrl(url);
   if ((userToken === undefined) !== (username === undefined)) {
     throw new UsageError('Failed to send requests as a user: --user-token and --username go together. Please give both, or neither.');
   }
-  const global = secretOf('--token', token, env);
+  const globalToken = readToken('--token', token, env);
   const user =
-    userToken === undefined || username === undefined ? {} : { user: { name: username, token: secretOf('--user-token', userToken, env) } };
-  const trusted = ca === undefined ? {} : { ca: await authority(ca) };
-  return { url: address, token: global, ...user, dispatcher: dispatcherTo(address, trusted, proxy, env) };
+    userToken === undefined || username === undefined ? {} : { user: { name: username, token: readToken('--user-token', userToken, env) } };
+  const tlsOptions = ca === undefined ? {} : { ca: await readCaFile(ca) };
+  return { url: address, token: globalToken, ...user, dispatcher: dispatcherTo(address, tlsOptions, proxy, env) };
 }

@@ -3,13 +3,13 @@ import type { AfterRun } from '../cluster-run/run-command.js';
 import { firstOption, type RunCommandOptions, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
-/** Runs `diagnose` to its end, as a command line would; its exit code goes to `io`. */
+/** Runs `diagnose` as the command line would, and passes the exit code to `io.end`. */
 export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: AfterRun): Promise<void> {
   const { runCommand } = await import('../cluster-run/run-command.js');
   await runCommand('diagnose', options, io, afterRun);
 }
 
-/** `diagnose`: asks, judges, names the suspect. Fast: no Vitest. */
+/** Defines `diagnose`, which probes the cluster and reports the root cause of failures. It does not load Vitest, so it starts quickly. */
 export function diagnoseCommand(io: Io): Command {
   const command = new Command('diagnose').description('probe every node, judge the responses and name the root cause');
   return withShardOption(withRunOptions(withClusterArgument(command)))

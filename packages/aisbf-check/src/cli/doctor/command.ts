@@ -4,7 +4,7 @@ import { withClusterArgument } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 import type { DoctorOptions } from './run.js';
 
-/** `doctor`: whether this machine and this cluster file are fit for use. */
+/** Defines `doctor`, which checks that this machine and the cluster file are ready for a run. */
 export function doctorCommand(io: Io): Command {
   return withClusterArgument(new Command('doctor'))
     .description('check the cluster file, its tokens and database permissions, and this machine')

@@ -1,8 +1,8 @@
 import type { Contract } from '../../contracts/contract.js';
 import type { Secret } from '../../model/secret.js';
 
-/** Columns that checks read, by table. Of all other columns only the names are needed, which REFERENCES shows without their values. */
-const READ: Readonly<Record<string, readonly string[]>> = {
+/** The columns that checks read, by table. For other columns they need only the names, which the REFERENCES privilege shows. */
+const COLUMNS_READ: Readonly<Record<string, readonly string[]>> = {
   users: ['id', 'username', 'role', 'is_active', 'tier_id', 'tier'],
   user_api_tokens: ['id', 'user_id', 'token', 'scope', 'is_active'],
   account_tiers: ['id', 'name'],
@@ -14,36 +14,36 @@ const READ: Readonly<Record<string, readonly string[]>> = {
   providers: ['name', 'type', 'enabled'],
 };
 
-/** Database and user of a store's address; the user as it is written in a grant. */
+/** Extracts the database and the user name from a MySQL or Redis URL. */
 export function accountOf(url: Secret | undefined): { readonly database: string; readonly user: string } {
   const { pathname, username } = new URL(url?.reveal() ?? 'mysql://host');
   return { database: decodeURIComponent(pathname.slice(1)), user: decodeURIComponent(username) };
 }
 
 const quoted = (name: string): string => (/^\w+$/.test(name) ? name : `\`${name.replaceAll('`', '``')}\``);
-/** `'%'` stands for the client host of the account. */
-const named = (user: string): string => `'${user.replaceAll("'", "''")}'@'%'`;
+/** Formats an account for a GRANT. The user must replace `'%'` with the client host of the account. */
+const sqlAccount = (user: string): string => `'${user.replaceAll("'", "''")}'@'%'`;
 
-/** The grants that the account in `mysql.url` needs for every check, as `docs/grants.md` has them. */
+/** Returns the GRANT statements that the account in `mysql.url` needs for all checks, as listed in `docs/grants.md`. */
 export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'>, database: string, user: string): readonly string[] {
-  const to = `TO ${named(user)};`;
-  const tables = Object.entries(READ).flatMap(([table, columns]): readonly string[] => {
-    const there = requiredColumns[table];
-    const read = columns.filter((column) => there?.includes(column) === true);
-    return read.length === 0 ? [] : [`GRANT SELECT (${read.join(', ')}) ON ${quoted(database)}.${table} ${to}`];
+  const toClause = `TO ${sqlAccount(user)};`;
+  const tables = Object.entries(COLUMNS_READ).flatMap(([table, columns]): readonly string[] => {
+    const existingColumns = requiredColumns[table];
+    const read = columns.filter((column) => existingColumns?.includes(column) === true);
+    return read.length === 0 ? [] : [`GRANT SELECT (${read.join(', ')}) ON ${quoted(database)}.${table} ${toClause}`];
   });
-  return [`GRANT REFERENCES ON ${quoted(database)}.* ${to}`, ...tables];
+  return [`GRANT REFERENCES ON ${quoted(database)}.* ${toClause}`, ...tables];
 }
 
 /** The optional grant with which `doctor` finds the routes that applications call. */
 export const trafficGrant = (database: string, user: string): string =>
-  `GRANT SELECT (id, user_id, provider_id, model_name, rotation_id, autoselect_id, timestamp) ON ${quoted(database)}.token_usage TO ${named(user)};`;
+  `GRANT SELECT (id, user_id, provider_id, model_name, rotation_id, autoselect_id, timestamp) ON ${quoted(database)}.token_usage TO ${sqlAccount(user)};`;
 
-/** The grants that the account in `mysql.writeUrl` needs for canary rows. It finds the user by name, so it reads two columns of `users`. */
+/** Returns the grants that `mysql.writeUrl` needs to write canary (test) rows. It finds the user by name, so it also reads `users`. */
 export const writeGrants = (database: string, user: string): readonly string[] => [
-  `GRANT SELECT (id, username) ON ${quoted(database)}.users TO ${named(user)};`,
-  `GRANT SELECT (user_id, description, created_at), INSERT (user_id, token, description, scope), UPDATE (is_active), DELETE ON ${quoted(database)}.user_api_tokens TO ${named(user)};`,
+  `GRANT SELECT (id, username) ON ${quoted(database)}.users TO ${sqlAccount(user)};`,
+  `GRANT SELECT (user_id, description, created_at), INSERT (user_id, token, description, scope), UPDATE (is_active), DELETE ON ${quoted(database)}.user_api_tokens TO ${sqlAccount(user)};`,
 ];
 
-/** The ACL that the account in `redis.url` needs; what else it may do is kept, its password too. It reads no value of any key. */
+/** Returns the ACL command for the account in `redis.url`. It keeps the password and other permissions, and adds none to read values. */
 export const redisAcl = (user: string): string => `ACL SETUSER ${user} on ~* +scan +ttl +time +select +ping +info`;

@@ -5,13 +5,13 @@ import { proxyDocument, proxyText } from '../../report/proxy-text.js';
 import type { Io } from '../process/io.js';
 import type { Complaint } from './complaint.js';
 
-/** Whether the environment has proxies that would be used for this cluster, if somebody declared them to hold. */
-function isOffered(cluster: Cluster, env: Io['env']): boolean {
+/** Returns true if the proxy variables of the environment would apply to this cluster under `proxy: env`. */
+function hasProxyInEnvironment(cluster: Cluster, env: Io['env']): boolean {
   const resolved = resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
   return resolved.ok && proxyUses({ ...cluster, proxy: resolved.value }).some(({ proxy }) => proxy !== undefined);
 }
 
-/** Which proxy is between this machine and whom. One that the environment offers and nobody declared is told of too: it has no effect. */
+/** Returns the line of `doctor` about proxies: which targets use the declared proxy, or that the proxy variables are set but ignored. */
 export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Complaint[] {
   const title = 'proxy';
   const declared = proxyDocument(cluster);
@@ -19,9 +19,13 @@ export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Comp
     const isUsed = Object.values(declared.places).some((url) => url !== null);
     return [{ title, state: isUsed ? 'ok' : 'note', detail: proxyText(declared) }];
   }
-  if (!isOffered(cluster, env)) return [];
-  const set = PROXY_VARIABLES.filter((name) => !/^no_proxy$/i.test(name) && (env[name] ?? '') !== '').join(', ');
+  if (!hasProxyInEnvironment(cluster, env)) return [];
+  const setVariables = PROXY_VARIABLES.filter((name) => !/^no_proxy$/i.test(name) && (env[name] ?? '') !== '').join(', ');
   return [
-    { title, state: 'note', detail: `none is declared, so probes go directly: ${set} has no effect without proxy: env or --proxy env` },
+    {
+      title,
+      state: 'note',
+      detail: `none is declared, so probes go directly: ${setVariables} has no effect without proxy: env or --proxy env`,
+    },
   ];
 }

@@ -22,7 +22,7 @@ export interface DoctorOptions {
   readonly cluster?: string;
   readonly proxy?: string;
   readonly json?: true;
-  /** False: what a lab needs here is not looked at. */
+  /** False skips the prerequisites of the lab (a local test cluster). */
   readonly lab?: false;
 }
 
@@ -30,17 +30,17 @@ const MARK = { ok: '✓', problem: '✗', note: '–' } as const;
 
 const SPECS_HINT = "# Paste these into a spec file. The counts include the chats of aisbf-check, except the test user's.";
 
-function nodeVersion(): Complaint {
+function checkNodeVersion(): Complaint {
   const { engines } = packageInfo();
-  const fits = satisfies(process.versions.node, engines.node);
+  const isSupported = satisfies(process.versions.node, engines.node);
   return {
     title: 'Node',
-    state: fits ? 'ok' : 'problem',
+    state: isSupported ? 'ok' : 'problem',
     detail: `${process.versions.node}, requires ${engines.node.replace(/^>=(\S+)$/, '$1 or newer')}`,
   };
 }
 
-async function labEngines({ cwd }: Io): Promise<readonly Complaint[]> {
+async function checkLabEngines({ cwd }: Io): Promise<readonly Complaint[]> {
   try {
     return (await (await packageWith('lab', cwd, 'doctor'))?.examine()) ?? [];
   } catch (error) {
@@ -49,19 +49,19 @@ async function labEngines({ cwd }: Io): Promise<readonly Complaint[]> {
   }
 }
 
-/** Path of the cluster file; undefined where nobody named one and there is none here. */
-async function clusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
+/** Returns the path of the cluster file, or undefined if none was named and the default file does not exist. */
+async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
   try {
     return await findClusterFile({ option: options.cluster, env: io.env, cwd: io.cwd });
   } catch (error) {
-    const named = options.cluster !== undefined || (io.env[CLUSTER_VARIABLE] ?? '') !== '';
-    if (error instanceof ClusterFileError && !named) return undefined;
+    const wasNamed = options.cluster !== undefined || (io.env[CLUSTER_VARIABLE] ?? '') !== '';
+    if (error instanceof ClusterFileError && !wasNamed) return undefined;
     throw error;
   }
 }
 
-async function clusterPart(options: DoctorOptions, io: Io): Promise<readonly Complaint[]> {
-  const file = await clusterFile(options, io);
+async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Complaint[]> {
+  const file = await findOptionalClusterFile(options, io);
   if (file === undefined) {
     return [
       {
@@ -71,16 +71,16 @@ async function clusterPart(options: DoctorOptions, io: Io): Promise<readonly Com
       },
     ];
   }
-  const own = await loadOwnChecks(file);
-  const mistakes: Complaint[] = [];
-  const loaded = await loadCluster(file, { ...io.env }, idsOf([...allChecks, ...own]), (problem) =>
-    mistakes.push({ title: 'cluster file', state: 'problem', detail: placed(problem, file) }),
+  const customChecks = await loadOwnChecks(file);
+  const fileProblems: Complaint[] = [];
+  const loaded = await loadCluster(file, { ...io.env }, idsOf([...allChecks, ...customChecks]), (problem) =>
+    fileProblems.push({ title: 'cluster file', state: 'problem', detail: placed(problem, file) }),
   );
   const cluster = withProxy(loaded, options.proxy, io.env);
   using interrupt = onInterrupt(io.stderr);
   return [
-    ...(mistakes.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : mistakes),
-    ...own.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
+    ...(fileProblems.length === 0 ? [{ title: 'cluster file', state: 'ok', detail: file } as const] : fileProblems),
+    ...customChecks.map(({ id, title }): Complaint => ({ title: `own check ${id}`, state: 'ok', detail: title })),
     ...(await specComplaints(cluster, file)),
     ...proxyComplaints(cluster, io.env),
     ...(await examineCluster(cluster, interrupt.signal)),
@@ -102,11 +102,12 @@ function render(complaints: readonly Complaint[], color: boolean): string {
     .join('');
 }
 
-/** Runs `doctor`: ends with 1 where something is wrong with Node or the cluster, or where without a cluster file no lab could run either. */
+/** Runs `doctor`. Exits 1 if it finds a problem, or if there is no cluster file and no lab could run either. */
 export async function doctor(options: DoctorOptions, io: Io): Promise<void> {
-  const [engines, cluster] = await Promise.all([options.lab === false ? [] : labEngines(io), clusterPart(options, io)]);
-  const complaints = [nodeVersion(), ...cluster, ...engines];
+  const [engineLines, clusterLines] = await Promise.all([options.lab === false ? [] : checkLabEngines(io), checkCluster(options, io)]);
+  const complaints = [checkNodeVersion(), ...clusterLines, ...engineLines];
   io.stdout.write(options.json ? `${JSON.stringify(complaints, null, 2)}\n` : terminalText(render(complaints, reportStyle(io).color)));
-  const useless = cluster.length === 1 && engines.every(({ state }) => state !== 'ok');
-  io.end(useless || complaints.some(({ state }) => state === 'problem') ? 1 : 0);
+  // Without a cluster file, the cluster part is a single note.
+  const hasNothingToTest = clusterLines.length === 1 && engineLines.every(({ state }) => state !== 'ok');
+  io.end(hasNothingToTest || complaints.some(({ state }) => state === 'problem') ? 1 : 0);
 }

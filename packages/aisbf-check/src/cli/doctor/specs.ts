@@ -5,7 +5,7 @@ import type { Complaint } from './complaint.js';
 
 const MAX_LISTED_FILES = 10;
 
-/** Says how many specs were loaded, and which spec files are never read because the cluster file does not name them. */
+/** Returns the lines of `doctor` about specs: how many were loaded, and which spec files are ignored because the cluster file omits them. */
 export async function specComplaints({ specs }: Cluster, clusterFile: string): Promise<readonly Complaint[]> {
   const complaints: Complaint[] = [];
   if (specs !== undefined) {
@@ -15,8 +15,8 @@ export async function specComplaints({ specs }: Cluster, clusterFile: string): P
   }
   const unnamed = await unnamedSpecFiles(clusterFile);
   if (unnamed.length > 0) {
-    const rest = unnamed.length > MAX_LISTED_FILES ? ` and ${unnamed.length - MAX_LISTED_FILES} more` : '';
-    const files = `${unnamed.slice(0, MAX_LISTED_FILES).join(', ')}${rest}`;
+    const overflow = unnamed.length > MAX_LISTED_FILES ? ` and ${unnamed.length - MAX_LISTED_FILES} more` : '';
+    const files = `${unnamed.slice(0, MAX_LISTED_FILES).join(', ')}${overflow}`;
     const detail = `not run, because the cluster file does not name ${unnamed.length === 1 ? 'it' : 'them'} under specs: ${files}`;
     complaints.push({ title: 'spec files', state: 'note', detail });
   }

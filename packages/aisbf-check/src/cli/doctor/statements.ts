@@ -19,20 +19,20 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import type { BracketRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
 
-/** Everything that checks read from MySQL by `mysql.url` on this cluster, each statement once. */
+/** Returns one of each statement that the checks send with the account in `mysql.url`. `doctor` runs them to test its permissions. */
 export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
-  const way = completionRoute(ctx);
-  const person = personOf(ctx);
+  const route = completionRoute(ctx);
+  const user = personOf(ctx);
   const clock = readingOf(ctx, { kind: 'mysql', name: 'mysql' }, 0);
   return [
     columnsRequest(ctx),
     ...inventoryRequests(ctx),
     ...userIdentities(ctx.cluster).map((identity) => heldRequest(ctx, identity)),
     ...ctx.cluster.identities.map((identity) => ownerRequest(ctx, identity)),
-    ...(way === undefined ? [] : [usageCount(way)]),
+    ...(route === undefined ? [] : [usageCount(route)]),
     ...writersOf(ctx).flatMap((writer) => (writer.model.kind === 'user-provider' ? [ownEndpointRequest(writer)] : [])),
     ...subjects(ctx).map(({ model }) => tenantsRequest(model.id)),
-    ...(person === undefined ? [] : [leftoversRequest(person)]),
+    ...(user === undefined ? [] : [leftoversRequest(user)]),
     ...(clock.kind === 'sql' ? [clock] : []),
     connectionsRequest('first'),
     settingsRequest,
@@ -40,21 +40,21 @@ export function mysqlReads(ctx: CheckContext): readonly SqlRequest[] {
   ];
 }
 
-/** Nobody is called so: the statements of a canary row find no user, so they need every right and change nothing. */
-const NOBODY: Identity = { id: 'nobody', kind: 'user', username: 'aisbf-check: no such user', token: new Secret('none', 'none') };
+/** No user has this name, so the canary statements need all their permissions but change no row. */
+const NONEXISTENT_USER: Identity = { id: 'nobody', kind: 'user', username: 'aisbf-check: no such user', token: new Secret('none', 'none') };
 
-/** The statements on a canary row as the checks send them by `mysql.writeUrl`, each by itself, for a user that does not exist. */
+/** Returns the statements with which checks write and delete a canary (test) row through `mysql.writeUrl`, each as a separate request. */
 export function canaryStatements(ctx: CheckContext): readonly BracketRequest[] {
-  const row = tokenRow(ctx, NOBODY, 'doctor');
+  const row = tokenRow(ctx, NONEXISTENT_USER, 'doctor');
   return [row.leftoversRemoved, row.putIn, row.isThere, row.switched(0), row.takenOut].map((statement) =>
     bracketRequest({ title: `right for: ${statement.key}`, effect: 'read', setup: [{ ...statement, effect: 'read' }], stimuli: [] }),
   );
 }
 
-/** What is read by `mysql.nodesAccount`. */
+/** Returns the statements that checks send with the account in `mysql.nodesAccount`. */
 export const nodesAccountReads = (ctx: CheckContext): readonly SqlRequest[] => [visibleRequest(ctx)];
 
-/** One of each command that checks send to Redis; the SELECT of the database comes before all. */
+/** One of each command that checks send to Redis. SELECT is not listed, because it is sent before all others. */
 export const redisCommands: readonly RedisRequest[] = [
   redisRequest({ name: 'ttl', key: 'aisbf-check:doctor' }),
   redisRequest({ name: 'time' }),

@@ -5,21 +5,21 @@ import type { Symptom } from '../../model/finding.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
-const WORDS: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
+const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
 
-/** A text of the catalogue as a page shows it. A page has no run to fill in `{suspect}`, so it writes `NAME`, as a help text would. */
+/** Replaces a placeholder such as `{suspect}` with `NAME`, as in a help text, because a page has no run to take the value from. */
 const withoutPlaceholders = (text: string): string =>
-  text.replace(/(?<![$%])\{(\w+)\}/g, (_placeholder, name: string) => WORDS[name] ?? name.toUpperCase());
+  text.replace(/(?<![$%])\{(\w+)\}/g, (_placeholder, name: string) => PLACEHOLDER_NAMES[name] ?? name.toUpperCase());
 
-/** Every value of a field, the usual one first: a variant may have another. */
+/** Returns the distinct values of a field across the variants of a finding, with the default value first. */
 const valuesOf = <Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] => [
   ...new Set([entry[field], ...Object.values<Partial<Wording>>(entry.variants ?? {}).flatMap((variant) => variant[field] ?? [])]),
 ];
 
 const symptomWords = (symptom: Symptom | null): string => (symptom === null ? NO_SYMPTOM : SYMPTOM_WORDS[symptom]);
 
-/** States the symptom, layer, fix, severity and first checks of a definition. */
-function headOf(entry: CatalogueEntry): string {
+/** Renders the symptom, layer, fix, severity and first checks from the definition of a finding. */
+function renderFacts(entry: CatalogueEntry): string {
   const checks = [...new Set(valuesOf(entry, 'firstCheck').map((text) => withoutPlaceholders(formsOf(text)[0] ?? '')))];
   const facts = [
     `Symptom: ${symptomWords(entry.symptom)}`,
@@ -36,7 +36,7 @@ function headOf(entry: CatalogueEntry): string {
   ].join('\n\n');
 }
 
-/** The page of a finding: what its definition says, then its prose. */
+/** Builds the `explain` page of a finding: the facts from its definition are inserted below the title of its Markdown body. */
 export function findingPage(id: string, body: string): Page {
   const entry = definitionOf(id);
   return {
@@ -45,6 +45,6 @@ export function findingPage(id: string, body: string): Page {
     summary: firstSentence(body),
     symptom: symptomWords(entry.symptom),
     layer: entry.layer ?? 'none',
-    text: body.replace('\n\n', () => `\n\n${headOf(entry)}\n\n`),
+    text: body.replace('\n\n', () => `\n\n${renderFacts(entry)}\n\n`),
   };
 }

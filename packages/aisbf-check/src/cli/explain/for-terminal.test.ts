@@ -6,14 +6,14 @@ import { renderMarkdown } from './render-markdown.js';
 const PLAIN = { color: false, width: 60 };
 const shown = (text: string) => renderMarkdown(forTerminal(text, PLAIN.width), PLAIN);
 
-test('a link to a page is the command that prints it', async () => {
+test('replaces a link with the command that prints the page', async () => {
   const links = 'See [Grants](grants.md), [the least](cluster-file.md#the-least), [tls](checks/tls.md) and [below](#keys).';
   expect((await shown(links)).replace(/\s+/g, ' ').trim()).toBe(
     'See Grants (aisbf-check explain grants), the least (aisbf-check explain cluster-file), tls and below.',
   );
 });
 
-test('a table that is too wide is a list; a narrow one stays', async () => {
+test('turns a table into a list only if it is too wide', async () => {
   const wide = `| key | what | default |\n|---|---|---|\n| \`name\` | ${'word '.repeat(12)}| aisbf |\n| \`entry\` | balancer | |\n`;
   const lines = (await shown(wide)).split('\n');
   expect(lines[0]).toMatch(/^\* name: word/);
@@ -27,7 +27,7 @@ test('code keeps its lines, however long, so that it can be copied', async () =>
   expect(await shown(`Write:\n\n\`\`\`yaml\n${line}\n\`\`\`\n`)).toContain(`\n    ${line}\n`);
 });
 
-test('every page keeps to the width, but for code', async () => {
+test('every page fits the width, except for code', async () => {
   for (const { id, text } of allPages()) {
     const lines = (await renderMarkdown(forTerminal(text, 80), { color: false, width: 80 })).split('\n');
     expect([id, ...lines.filter((line) => line.length > 80 && !line.startsWith('    '))]).toEqual([id]);

@@ -1,46 +1,47 @@
 import { marked, type Tokens } from 'marked';
 import { runnable } from '../../model/runnable.js';
 
-const LINK = /\[([^\]]+)\]\((?:[\w./-]*\/)?([\w-]+)\.md(?:#[\w-]*)?\)/g;
+const PAGE_LINK = /\[([^\]]+)\]\((?:[\w./-]*\/)?([\w-]+)\.md(?:#[\w-]*)?\)/g;
 
 /** Pages for contributors are not in the package, so no command prints them. */
-const INTERNAL = /\[([^\]]+)\]\([\w./-]*?(internals\/[\w./-]+)(?:#[\w-]*)?\)/g;
+const INTERNAL_LINK = /\[([^\]]+)\]\([\w./-]*?(internals\/[\w./-]+)(?:#[\w-]*)?\)/g;
 
-const WITHIN = /\[([^\]]+)\]\(#[\w-]*\)/g;
+const ANCHOR_LINK = /\[([^\]]+)\]\(#[\w-]*\)/g;
 
-/** A link to another page becomes the command that prints it. */
-const asCommands = (text: string): string =>
+/** Replaces each link to another page with the command that prints that page. */
+const linksToCommands = (text: string): string =>
   text
-    .replace(WITHIN, '$1')
-    .replace(INTERNAL, '$1 (`docs/$2` in the source repository)')
-    .replace(LINK, (_link, words: string, id: string) => {
+    .replace(ANCHOR_LINK, '$1')
+    .replace(INTERNAL_LINK, '$1 (`docs/$2` in the source repository)')
+    .replace(PAGE_LINK, (_link, words: string, id: string) => {
       if (id === 'README') return `${words} (\`aisbf-check explain\`)`;
       return words.replaceAll('`', '') === id ? `\`${id}\`` : `${words} (\`aisbf-check explain ${id}\`)`;
     });
 
-/** Up to three columns stand on one line: `- first: second (third: ...)`. Of more each has a line of its own. What is empty is left out. */
+/** Turns a table row into a list item. Up to 3 columns share a line (`- first: second (third: ...)`), more get a line each. */
 function rowAsItem(header: readonly Tokens.TableCell[], row: readonly Tokens.TableCell[]): string {
   const [first, second, ...others] = row.map(({ text }) => text);
-  const named = (texts: readonly (string | undefined)[], from: number): readonly string[] =>
-    texts.flatMap((text = '', at) => (text === '' ? [] : [`${header[at + from]?.text}: ${text}`]));
-  if (others.length > 1) return [`- ${first}`, ...named([second, ...others], 1).map((line) => `  - ${line}`)].join('\n');
-  return `- ${first}: ${second}${named(others, 2)
-    .map((more) => ` (${more})`)
-    .join('')}`;
+  const withColumnNames = (texts: readonly (string | undefined)[], firstColumn: number): readonly string[] =>
+    texts.flatMap((text = '', index) => (text === '' ? [] : [`${header[index + firstColumn]?.text}: ${text}`]));
+  if (others.length > 1) return [`- ${first}`, ...withColumnNames([second, ...others], 1).map((line) => `  - ${line}`)].join('\n');
+  const thirdColumn = withColumnNames(others, 2).map((text) => ` (${text})`);
+  return `- ${first}: ${second}${thirdColumn.join('')}`;
 }
 
-/** Widest test cases of the columns, with the lines between them. */
-const widthOf = ({ header, rows }: Tokens.Table): number =>
-  header.reduce((sum, _testCase, column) => sum + Math.max(...[header, ...rows].map((row) => (row[column]?.text ?? '').length)) + 3, 1);
+/** Returns the printed width of a table: the widest cell of each column, plus padding and borders. */
+function widthOf({ header, rows }: Tokens.Table): number {
+  const columnWidths = header.map((_cell, column) => Math.max(...[header, ...rows].map((row) => (row[column]?.text ?? '').length)));
+  return columnWidths.reduce((sum, width) => sum + width + 3, 1);
+}
 
 const isTable = (token: { readonly type: string }): token is Tokens.Table => token.type === 'table';
 
-/** Markdown as a terminal of that width can show it: commands in place of links, and a list in place of each table that is too wide. */
+/** Adapts Markdown to a terminal: links become commands, and tables that are too wide become lists. */
 export function forTerminal(text: string, width: number): string {
   return marked
-    .lexer(runnable(asCommands(text)))
+    .lexer(runnable(linksToCommands(text)))
     .map((token) => {
-      // What a test reads.
+      // HTML in the pages holds only markers for the documentation tests.
       if (token.type === 'html') return '';
       if (!isTable(token) || widthOf(token) <= width) return token.raw;
       return `${token.rows.map((row) => rowAsItem(token.header, row)).join('\n')}\n\n`;

@@ -1,13 +1,13 @@
 import { NO_SYMPTOM, type Page } from './page.js';
 import { symptomRows } from './symptom-pages.js';
 
-/** One row of a group: a label and ids, wrapped below each other. */
-function row(label: string, ids: readonly string[], width: number): string {
+/** Renders a label and a comma-separated list of ids, wrapped with a hanging indent. */
+function renderRow(label: string, ids: readonly string[], width: number): string {
   const indent = ' '.repeat(14);
   const lines: string[] = [];
   let line = `  ${label}`.padEnd(indent.length);
-  for (const [at, id] of ids.entries()) {
-    const word = at < ids.length - 1 ? `${id}, ` : id;
+  for (const [index, id] of ids.entries()) {
+    const word = index < ids.length - 1 ? `${id}, ` : id;
     if (line.length + word.trimEnd().length > width && line.trim() !== '' && line.length > indent.length) {
       lines.push(line.trimEnd());
       line = indent;
@@ -17,42 +17,42 @@ function row(label: string, ids: readonly string[], width: number): string {
   return [...lines, line].join('\n');
 }
 
-function byLayer(pages: readonly Page[], width: number): readonly string[] {
+function rowsByLayer(pages: readonly Page[], width: number): readonly string[] {
   const layers = [...new Set(pages.map(({ layer = 'none' }) => layer))];
   return layers.map((layer) => {
     const ids = pages.filter((page) => (page.layer ?? 'none') === layer).map(({ id }) => id);
-    return row(layer === 'none' ? 'other' : layer, ids, width);
+    return renderRow(layer === 'none' ? 'other' : layer, ids, width);
   });
 }
 
-/** Faults that are named below a symptom; `explain faults` has them all. */
-const FEW = 6;
+/** At most this many faults are listed below a symptom. `explain faults` lists all of them. */
+const MAX_LISTED_FAULTS = 6;
 
-/** Every page by symptom and layer: findings and faults below their symptom, then the checks by their own layer. */
+/** Renders the index of `explain`: findings and faults grouped by symptom, then the checks by layer, then the guides. */
 export function listPages(pages: readonly Page[], width: number, bold: (text: string) => string): string {
-  const group = (symptom: string): readonly string[] => {
-    const here = pages.filter((page) => page.symptom === symptom);
-    const faults = here.filter(({ kind }) => kind === 'fault').map(({ id }) => id);
-    const more = Math.max(0, faults.length - FEW);
-    const named = more === 0 ? faults : [...faults.slice(0, FEW), `and ${more} more`];
-    const findings = here.filter(({ kind }) => kind === 'finding');
-    return [...byLayer(findings, width), ...(faults.length === 0 ? [] : [row('reproduce', named, width)])];
+  const rowsOfSymptom = (symptom: string): readonly string[] => {
+    const pagesOfSymptom = pages.filter((page) => page.symptom === symptom);
+    const faults = pagesOfSymptom.filter(({ kind }) => kind === 'fault').map(({ id }) => id);
+    const more = Math.max(0, faults.length - MAX_LISTED_FAULTS);
+    const listedFaults = more === 0 ? faults : [...faults.slice(0, MAX_LISTED_FAULTS), `and ${more} more`];
+    const findings = pagesOfSymptom.filter(({ kind }) => kind === 'finding');
+    return [...rowsByLayer(findings, width), ...(faults.length === 0 ? [] : [renderRow('reproduce', listedFaults, width)])];
   };
   const symptoms = symptomRows.map(({ symptom, firstCheck }) =>
-    [bold(symptom), `  first check ${firstCheck}`, ...group(symptom)].join('\n'),
+    [bold(symptom), `  first check ${firstCheck}`, ...rowsOfSymptom(symptom)].join('\n'),
   );
   const checks = pages.filter(({ kind }) => kind === 'check');
   const idsOf = (wanted: Page['kind']): readonly string[] => pages.filter(({ kind }) => kind === wanted).map(({ id }) => id);
   return [
     ...symptoms,
-    [bold('other findings'), ...group(NO_SYMPTOM)].join('\n'),
-    [bold('checks'), ...byLayer(checks, width)].join('\n'),
-    [bold('guides'), row('', idsOf('guide'), width)].join('\n'),
+    [bold('other findings'), ...rowsOfSymptom(NO_SYMPTOM)].join('\n'),
+    [bold('checks'), ...rowsByLayer(checks, width)].join('\n'),
+    [bold('guides'), renderRow('', idsOf('guide'), width)].join('\n'),
     'aisbf-check explain ID prints a page; aisbf-check explain "words of a symptom" finds one.\n',
   ].join('\n\n');
 }
 
-/** The nearest pages, one a line. */
+/** Renders search results, one page per line. */
 export const hitLines = (pages: readonly Page[], width: number): string =>
   pages
     .map(({ id, kind, summary }) => {

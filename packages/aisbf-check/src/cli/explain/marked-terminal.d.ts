@@ -1,4 +1,4 @@
-// The package has no types, and those of DefinitelyTyped are of an older one that gave a renderer instead of an extension.
+// The package has no types. Those on DefinitelyTyped describe an older version, which returned a renderer instead of an extension.
 declare module 'marked-terminal' {
   import type { MarkedExtension } from 'marked';
 

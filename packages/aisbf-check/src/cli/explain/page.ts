@@ -1,23 +1,24 @@
-/** What a page without one of the playbook's symptoms stands under. */
+/** The symptom of a page that fits none of the 4 symptoms in AISBF's troubleshooting playbook. */
 export const NO_SYMPTOM = 'none of the four';
 
-/** Stands below each command that starts a lab. */
+/** This note follows each command that starts a lab. */
 export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see `aisbf-check explain install`.';
 
+/** A documentation page that `aisbf-check explain` can print. */
 export interface Page {
   readonly id: string;
-  /** A `guide` is a page of `docs` as a whole, found by its id only: it has words of everything. */
+  /** A `guide` is a whole file in `docs`. It is found only by its id, because it would match almost any search. */
   readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide';
-  /** One sentence. */
+  /** The summary is one sentence. */
   readonly summary: string;
-  /** In the playbook's words, or `NO_SYMPTOM`; checks and requests have none. */
+  /** The symptom as the playbook words it, or `NO_SYMPTOM`. Checks and FAQ entries have none. */
   readonly symptom?: string;
   readonly layer?: string;
-  /** Markdown. */
+  /** The content, as Markdown. */
   readonly text: string;
 }
 
-/** The first sentence below the first heading `## ...`, on one line; Markdown's marks are taken away. */
+/** Returns the first sentence below the first `##` heading, on one line and without Markdown markup. */
 export function firstSentence(text: string): string {
   const body = text.split(/^## .*$/m)[1] ?? text;
   const paragraph = body.trim().split('\n\n')[0] ?? '';

@@ -3,32 +3,32 @@ import { Marked } from 'marked';
 import { markedTerminal } from 'marked-terminal';
 import wrapAnsi from 'wrap-ansi';
 
-/** A line of a table is as wide as its cells. */
-const TABLE = /^[│┌├└]/;
+/** Matches the lines of a table, which must not be wrapped. */
+const TABLE_LINE = /^[│┌├└]/;
 
-/** Begins a line of code, which is copied as it stands: no such character is in a page. */
-const CODE = '\u0001';
+/** Marks a line of code, which is not wrapped so that it can be copied. No page contains this character. */
+const CODE_MARKER = '\u0001';
 
-/** marked-terminal breaks paragraphs at the width, and not the items of lists. */
+/** Wraps a list item, because marked-terminal wraps only paragraphs. */
 function wrapItem(line: string, width: number): string {
-  if (line.includes(CODE)) return line.replace(CODE, '');
+  if (line.includes(CODE_MARKER)) return line.replace(CODE_MARKER, '');
   const plain = stripVTControlCharacters(line);
-  if (plain.length <= width || TABLE.test(plain)) return line;
+  if (plain.length <= width || TABLE_LINE.test(plain)) return line;
   const [lead = ''] = /^\s*(?:\* |\d+\. )?/.exec(line) ?? [];
   const indent = ' '.repeat(lead.length);
   return lead + wrapAnsi(line.slice(lead.length), Math.max(20, width - lead.length)).replaceAll('\n', `\n${indent}`);
 }
 
-/** Markdown for a terminal of that width; without colour it is the same text without escape sequences. */
+/** Renders Markdown for a terminal of the given width. Without colour, the text is the same but has no escape sequences. */
 export async function renderMarkdown(text: string, { color, width }: { readonly color: boolean; readonly width: number }): Promise<string> {
   const marked = new Marked(markedTerminal({ width, reflowText: true, showSectionPrefix: false, tab: 2 }), {
     renderer: {
       code: ({ text }) =>
         `${text
           .split('\n')
-          .map((line) => `${CODE}    ${line}`.trimEnd())
+          .map((line) => `${CODE_MARKER}    ${line}`.trimEnd())
           .join('\n')}\n\n`,
-      // marked-terminal prints the text of a list's item as it is written, marks and all.
+      // Without this, marked-terminal prints the inline markup of list items literally.
       text(token) {
         return 'tokens' in token && token.tokens !== undefined ? this.parser.parseInline(token.tokens) : false;
       },

@@ -7,8 +7,8 @@ import { hitLines, listPages } from './list-pages.js';
 import type { Page } from './page.js';
 import { allPages, joined, pagesWith } from './pages.js';
 
-/** Ids that earlier versions printed a page for, and where that page is below `docs/internals`. */
-const MOVED: ReadonlyMap<string, string> = new Map([
+/** Earlier versions had pages with these ids. The values are their current names in `docs/internals`. */
+const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['architecture', 'architecture'],
   ['bad-targets', 'bad-targets'],
   ['diagnosis-bench', 'diagnosis-bench'],
@@ -16,41 +16,41 @@ const MOVED: ReadonlyMap<string, string> = new Map([
   ['performance', 'performance'],
 ]);
 
-/** One line that says where a page for contributors is; undefined for any other id. */
+/** Returns a notice if the page has moved to the contributor documentation, otherwise undefined. */
 export function movedNotice(id: string): string | undefined {
-  const page = MOVED.get(id);
+  const page = MOVED_PAGES.get(id);
   return page === undefined ? undefined : `This page is now docs/internals/${page}.md in the source repository.`;
 }
 
-/** How many pages are named where no single one is meant. */
-const NEAREST = 6;
-/** A page that scores less than this share of the best one is about something else. */
-const FAR = 0.25;
+/** At most this many pages are suggested when a query matches no single page. */
+const MAX_SUGGESTIONS = 6;
+/** A page that scores less than this share of the best score is dropped as unrelated. */
+const MIN_SCORE_RATIO = 0.25;
 
 export interface ExplainOptions {
   readonly raw?: boolean;
 }
 
-/** What to print for a query, as Markdown or as a short list of pages. */
+/** The result of a query: pages to print in full, or search results to list. */
 export type Answer = { readonly pages: readonly Page[] } | { readonly nearest: readonly Page[] };
 
-const unknownId = (query: string, pages: readonly Page[], hits: readonly Page[]): UsageError => {
-  const slips = pages
-    .map((page) => ({ page, slips: distance(query, page.id) }))
-    .filter(({ page, slips }) => slips <= Math.max(1, Math.floor(Math.max(page.id.length, query.length) / 3)))
-    .sort((a, b) => a.slips - b.slips)
-    .map(({ page }) => page.id);
-  const nearest = [...new Set([...slips, ...hits.map(({ id }) => id)])];
-  const guess = slips[0] === undefined ? '' : ` (did you mean ${slips[0]}?)`;
-  const near = nearest.length === 0 ? '' : ` The nearest are: ${nearest.slice(0, NEAREST).join(', ')}.`;
+const unknownPageError = (query: string, pages: readonly Page[], hits: readonly Page[]): UsageError => {
+  const similarIds = pages
+    .map(({ id }) => ({ id, edits: distance(query, id) }))
+    .filter(({ id, edits }) => edits <= Math.max(1, Math.floor(Math.max(id.length, query.length) / 3)))
+    .sort((a, b) => a.edits - b.edits)
+    .map(({ id }) => id);
+  const nearest = [...new Set([...similarIds, ...hits.map(({ id }) => id)])];
+  const guess = similarIds[0] === undefined ? '' : ` (did you mean ${similarIds[0]}?)`;
+  const suggestions = nearest.length === 0 ? '' : ` The nearest are: ${nearest.slice(0, MAX_SUGGESTIONS).join(', ')}.`;
   return new UsageError(
-    `Failed to explain ${query}: there is no such page${guess}.${near} Please give an id or describe the symptom; aisbf-check explain lists all pages.`,
+    `Failed to explain ${query}: there is no such page${guess}.${suggestions} Please give an id or describe the symptom; aisbf-check explain lists all pages.`,
   );
 };
 
 /**
- * The page with that id, the symptom that the words mean, or the nearest few pages.
- * @throws {UsageError} for an unknown id, or words that no page has
+ * Resolves a query to the pages with that id, else to the symptom that it describes, else to the best search results.
+ * @throws {UsageError} if the id is unknown, or no page contains the words
  */
 export async function answer(query: string, pages: readonly Page[]): Promise<Answer> {
   const exact = pagesWith(query, pages);
@@ -62,14 +62,14 @@ export async function answer(query: string, pages: readonly Page[]): Promise<Ans
   );
   const symptom = symptomMeant(query, hits);
   if (symptom !== undefined) return { pages: [symptom] };
-  const far = (hits[0]?.score ?? 0) * FAR;
-  const found = hits.filter(({ score }) => score >= far).map(({ page }) => page);
-  // An id has hyphens and no spaces: a wrong one is a mistake, not a search.
-  if (found.length === 0 || /^[\w:/]+(-[\w:/]+)+$/.test(query)) throw unknownId(query, pages, found);
-  return { nearest: found.slice(0, NEAREST) };
+  const minScore = (hits[0]?.score ?? 0) * MIN_SCORE_RATIO;
+  const found = hits.filter(({ score }) => score >= minScore).map(({ page }) => page);
+  // A query with hyphens and no spaces is a mistyped id, so it is an error and not a search.
+  if (found.length === 0 || /^[\w:/]+(-[\w:/]+)+$/.test(query)) throw unknownPageError(query, pages, found);
+  return { nearest: found.slice(0, MAX_SUGGESTIONS) };
 }
 
-/** `explain [QUERY]`. */
+/** Runs `explain [QUERY]`: prints a page, search results, or the index of all pages if the query is empty. */
 export async function explain(query: string, { raw = false }: ExplainOptions, io: Io): Promise<void> {
   const moved = movedNotice(query);
   if (moved !== undefined) {
@@ -77,14 +77,14 @@ export async function explain(query: string, { raw = false }: ExplainOptions, io
     return;
   }
   const { color, width: columns } = reportStyle(io);
-  // A terminal that does not know its width says 0.
+  // A terminal of unknown width reports 0 columns.
   const width = columns || 80;
   const pages = allPages();
   if (query === '') {
     const { allChecks } = await import('../../checks/registry.js');
     const layers = new Map<string, string>(allChecks.map(({ id, layer }) => [id, layer]));
-    const placed = pages.map((page) => (page.kind === 'check' ? { ...page, layer: layers.get(page.id) ?? 'none' } : page));
-    io.stdout.write(listPages(placed, width, styleOf(color).bold));
+    const pagesWithLayers = pages.map((page) => (page.kind === 'check' ? { ...page, layer: layers.get(page.id) ?? 'none' } : page));
+    io.stdout.write(listPages(pagesWithLayers, width, styleOf(color).bold));
     return;
   }
   const found = await answer(query, pages);

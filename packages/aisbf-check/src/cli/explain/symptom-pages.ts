@@ -8,7 +8,7 @@ interface Row {
   readonly firstCheck: string;
 }
 
-/** What the playbook says to each symptom: layer and first check. */
+/** The likely layer and the first check for each symptom, from AISBF's troubleshooting playbook. */
 const PLAYBOOK: Readonly<Record<Symptom, Omit<Row, 'symptom'>>> = {
   'every-other-request-fails': {
     layer: 'load balancer or one AISBF node',
@@ -28,13 +28,13 @@ const PLAYBOOK: Readonly<Record<Symptom, Omit<Row, 'symptom'>>> = {
   },
 };
 
-/** The playbook's table. */
+/** The rows of the playbook's symptom table, in its order. */
 export const symptomRows: readonly (Row & { readonly id: Symptom })[] = (
   ['every-other-request-fails', 'change-not-visible', 'stale-or-cross-environment-cache', 'token-works-here-not-there'] as const
 ).map((id) => ({ id, symptom: SYMPTOM_WORDS[id], ...PLAYBOOK[id] }));
 
-/** The findings to think of first, the most frequent cause before rarer ones. */
-const LEADING: Readonly<Record<Symptom, readonly string[]>> = {
+/** The main findings for each symptom, with the most frequent cause first. */
+const MAIN_FINDINGS: Readonly<Record<Symptom, readonly string[]>> = {
   'every-other-request-fails': [
     'node-unreachable',
     'node-completions-fail',
@@ -64,34 +64,34 @@ const LEADING: Readonly<Record<Symptom, readonly string[]>> = {
     'balancer-drops-authorization',
   ],
 };
-/** Faults that are named; the catalogue begins with the plainest. */
+/** At most this many faults are listed. The fault catalogue begins with the simplest ones. */
 const MAX_FAULTS = 5;
 
-/** ` 15 more: ...`, or nothing. */
-const rest = (count: number, where: string): string => (count <= 0 ? '' : ` ${count} more: ${where}.`);
+/** Returns ` 15 more: ...`, or an empty string if nothing was omitted. */
+const omittedNote = (count: number, where: string): string => (count <= 0 ? '' : ` ${count} more: ${where}.`);
 
 const bullets = (pages: readonly Page[]): string => pages.map(({ id, layer, summary }) => `- \`${id}\` (${layer}): ${summary}`).join('\n');
 
-/** One page for each row of the playbook's table: what it says, the first findings that explain the symptom, the first faults that reproduce it. */
+/** Builds an `explain` page for each symptom, with the playbook's advice, the main findings, and lab faults that reproduce it. */
 export function symptomPages(pages: readonly Page[]): readonly Page[] {
   return symptomRows.map(({ id, symptom, layer, firstCheck }) => {
-    const here = pages.filter((page) => page.symptom === symptom);
-    const faults = here.filter(({ kind }) => kind === 'fault');
-    const findings = here.filter(({ kind }) => kind === 'finding');
-    const leading = LEADING[id].flatMap((one) => findings.find((page) => page.id === one) ?? []);
-    const named = faults.slice(0, MAX_FAULTS).map(({ id: fault }) => `\`${fault}\``);
+    const pagesOfSymptom = pages.filter((page) => page.symptom === symptom);
+    const faults = pagesOfSymptom.filter(({ kind }) => kind === 'fault');
+    const findings = pagesOfSymptom.filter(({ kind }) => kind === 'finding');
+    const mainFindings = MAIN_FINDINGS[id].flatMap((findingId) => findings.find((page) => page.id === findingId) ?? []);
+    const listedFaults = faults.slice(0, MAX_FAULTS).map(({ id: fault }) => `\`${fault}\``);
     const text = [
       `# ${symptom}`,
       `Likely layer: ${layer}. First check: ${firstCheck}.`,
       '## Find the cause',
       '    aisbf-check diagnose',
       '## Findings to think of first',
-      bullets(leading),
-      `\`aisbf-check explain ID\` prints the page of one.${rest(findings.length - leading.length, '`aisbf-check explain` lists them below this symptom')}`,
+      bullets(mainFindings),
+      `\`aisbf-check explain ID\` prints the page of one.${omittedNote(findings.length - mainFindings.length, '`aisbf-check explain` lists them below this symptom')}`,
       '## Reproduce it locally',
       `    aisbf-check lab --fault ${faults[0]?.id} -- aisbf-check diagnose`,
       LAB_NEEDED,
-      `Faults that show it: ${named.join(', ')}.${rest(faults.length - named.length, '`aisbf-check explain faults` lists all by symptom')}`,
+      `Faults that show it: ${listedFaults.join(', ')}.${omittedNote(faults.length - listedFaults.length, '`aisbf-check explain faults` lists all by symptom')}`,
     ].join('\n\n');
     return { id, kind: 'symptom', summary: `Likely layer: ${layer}. First check: ${firstCheck}.`, symptom, text };
   });

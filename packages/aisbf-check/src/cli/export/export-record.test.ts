@@ -46,7 +46,7 @@ describe('an exported record', () => {
     );
   });
 
-  it('begins with the cause, for a person', () => {
+  it('begins with a readable summary of the cause', () => {
     const remarks = ticket.text.split('\n').filter((line) => line.startsWith('#'));
     expect(remarks[0]).toBe('# ERROR n3 does not use the shared database');
     expect(remarks).toContain('# Run record for aisbf-check: aisbf-check judge ticket.ndjson');
@@ -58,11 +58,11 @@ describe('an exported record', () => {
   });
 });
 
-/** Words of the record's own form: what they may be is fixed. */
+/** These belong to the record format and have fixed values. */
 const FIXED = new Set(['kind', 'class', 'because', 'setting', 'trouble', 'node', 'protocol', 'untrusted', 'validFrom', 'validTo']);
 const CANARY = 'Zeppelinstrasse';
 
-/** A canary in each text, each name of a property, and a property that nobody knows. */
+/** Plants a canary in every string, every property name and one unknown property. */
 function withCanaries(value: unknown, key = ''): unknown {
   if (typeof value === 'string') return FIXED.has(key) ? value : inText(value);
   if (Array.isArray(value)) return value.map((item) => withCanaries(item, key));
@@ -94,7 +94,7 @@ function spoiled(event: unknown): unknown {
   return { ...event, note: CANARY, cluster: { ...Object(urls), file: `/home/${CANARY}/aisbf-check.yaml` } };
 }
 
-describe('what is on no list', () => {
+describe('text that is not allowlisted', () => {
   it.each(['0.99.87-healthy.ndjson', '0.99.92-as-released.ndjson'])(
     'does not get into an export, in whatever field it stands (%s)',
     (name) => {
@@ -106,7 +106,7 @@ describe('what is on no list', () => {
   );
 });
 
-describe('a check that only the exporter has', () => {
+describe('a custom check', () => {
   it('has its result in the export', () => {
     const own = defineCheck({
       id: 'own-check',

@@ -15,36 +15,36 @@ import { mapTexts } from './map-texts.js';
 import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 
-/** A run record for others to read. */
+/** An anonymised run record that can be shared. */
 export interface Export {
-  /** The file: remarks for a person, the cause first, then the record. */
+  /** The content of the file: comment lines with the root cause, then the record. */
   readonly text: string;
-  /** How many different words, addresses and texts were replaced. */
+  /** The number of distinct words, addresses and texts that were replaced. */
   readonly replaced: number;
-  /** How many test cases have their result in it, since what is left of their responses does not give it. */
+  /** The number of test results that are stored explicitly, because the filtered responses no longer produce them. */
   readonly judged: number;
-  /** Whether it leads to the same findings as the record. */
+  /** True if the export produces the same findings as the original record. */
   readonly isFaithful: boolean;
 }
 
-/** Specs have other names in an export. */
+/** Returns the findings in a comparable form. Specs are dropped from the suspects, because an export renames them. */
 const findingsOf = ({ document }: Assessment): unknown =>
   document.findings.map(({ id, culprits }) => ({ id, culprits: culprits.filter(({ factor }) => factor !== 'spec') }));
 
-/** Results that the filtered responses do not give any more, those of specs, and those of checks that only the exporter has. */
-function resultsToKeep(whole: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
-  const known = new Set(allChecks.map(({ id }) => id));
-  return whole.cells.flatMap(({ id, cell, verdict }, at) => {
-    const now = filtered.cells[at]?.verdict;
-    const isSame = now?.status === verdict.status && now.code === verdict.code;
-    if (known.has(cell.check) && cell.check !== SPECS_CHECK && isSame) return [];
-    // The code of a check of one's own is its author's word, like the rest.
-    const ours = { status: verdict.status, ...(known.has(cell.check) && { code: verdict.code }) };
-    return [{ type: 'judged', cell: id, verdict: Object.assign({}, mapTexts(verdict, filter.text), ours) }];
+/** Returns the results that the recipient cannot recompute: those that filtering changed, and those of specs and custom checks. */
+function resultsToKeep(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
+  const builtInIds = new Set(allChecks.map(({ id }) => id));
+  return original.cells.flatMap(({ id, cell, verdict }, index) => {
+    const filteredResult = filtered.cells[index]?.verdict;
+    const isSame = filteredResult?.status === verdict.status && filteredResult.code === verdict.code;
+    if (builtInIds.has(cell.check) && cell.check !== SPECS_CHECK && isSame) return [];
+    // The result code of a custom check is its author's text, so it is filtered like any other.
+    const unfilteredFields = { status: verdict.status, ...(builtInIds.has(cell.check) && { code: verdict.code }) };
+    return [{ type: 'judged', cell: id, verdict: Object.assign({}, mapTexts(verdict, filter.text), unfilteredFields) }];
   });
 }
 
-function remarksOf({ view, document }: Assessment, { replaced, judged, isFaithful }: Omit<Export, 'text'>, name: string): string {
+function headerComments({ view, document }: Assessment, { replaced, judged, isFaithful }: Omit<Export, 'text'>, name: string): string {
   const lines = [
     ...renderShort(view, { ...document, record: name })
       .trimEnd()
@@ -59,34 +59,33 @@ function remarksOf({ view, document }: Assessment, { replaced, judged, isFaithfu
 }
 
 /**
- * Makes a file of a run record that can be given to others. Every field in it is on a list, and so is every word.
+ * Anonymises a run record so that it can be shared. Only allowlisted fields and words are kept.
  *
- * @param words the public ones, in lower case
- * @param name of the file, for the commands in it
+ * @param words the allowlisted words, in lower case
+ * @param name the name of the output file, for the commands in its comments
  */
 export function exportRecord(
   record: RunRecord,
   checks: readonly Check[],
   { words, name, now }: { readonly words: ReadonlySet<string>; readonly name: string; readonly now: Date },
 ): Export {
-  const whole = assess(record, checks, { now });
+  const originalAssessment = assess(record, checks, { now });
   const anonymous = withoutSpecTexts(record, checks, words);
   const filter = filterFor(anonymous, words);
-  // Each part of a merged record is judged by itself, so it must hold its own stored results.
+  // Each part of a merged record is evaluated separately, so it must hold its own stored results.
   const runs = (anonymous.merged?.parts ?? [anonymous]).map((run) => {
     const events = filteredEvents(run, filter);
-    return {
-      events,
-      judged: resultsToKeep(judgeRecord(run, checks, contractOf), judgeRecord(recordOf(events), checks, contractOf), filter),
-    };
+    const original = judgeRecord(run, checks, contractOf);
+    const filtered = judgeRecord(recordOf(events), checks, contractOf);
+    return { events, judged: resultsToKeep(original, filtered, filter) };
   });
-  const all = runs.flatMap(({ events, judged }) => [...events, ...judged]);
-  const exported = assess(recordOf(all), allChecks, { now });
+  const allEvents = runs.flatMap(({ events, judged }) => [...events, ...judged]);
+  const exported = assess(recordOf(allEvents), allChecks, { now });
   const result = {
     replaced: filter.replaced(),
     judged: runs.flatMap(({ judged }) => judged).length,
-    isFaithful: isDeepStrictEqual(findingsOf(exported), findingsOf(whole)),
+    isFaithful: isDeepStrictEqual(findingsOf(exported), findingsOf(originalAssessment)),
   };
-  const text = [remarksOf(exported, result, name), ...all.map((event) => JSON.stringify(event))].join('\n');
+  const text = [headerComments(exported, result, name), ...allEvents.map((event) => JSON.stringify(event))].join('\n');
   return { ...result, text: `${text}\n` };
 }

@@ -3,33 +3,35 @@ import type { Certificate, Outcome, Response, StoreWatch } from '../../model/obs
 import { filteredBody } from './filtered-body.js';
 import type { WordFilter } from './word-filter.js';
 
-/* Each field is named: one that is added to a response is left out of exports until someone decides what becomes of it. */
+// Every kept field is listed by name, so a new response field stays out of exports until it is added here.
 
 type Filtered<T> = (value: T, filter: WordFilter) => T;
 
-/** Filters names and values. Numbers stay: counts and times are the evidence. */
-function pairs<T>(map: Readonly<Record<string, T>>, filter: WordFilter): Record<string, T | string> {
+/** Filters keys and string values. Numbers are kept, because counts and times are the evidence. */
+function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter): Record<string, T | string> {
   const values = mapValues(map, (value) => (typeof value === 'string' ? filter.text(value) : value));
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [filter.text(name), value]));
 }
 
-const texts = (map: Readonly<Record<string, string>>, filter: WordFilter): Record<string, string> => pairs(map, filter);
+const filterStrings = (map: Readonly<Record<string, string>>, filter: WordFilter): Record<string, string> => filterEntries(map, filter);
 
-/** What is no number does not belong there. */
-const countsOf: Filtered<Readonly<Record<string, number>>> = (counts, filter) =>
+/** Filters the names of counters, and drops every value that is not a number. */
+const filterCounts: Filtered<Readonly<Record<string, number>>> = (counts, filter) =>
   Object.fromEntries(
     Object.entries(counts).flatMap(([name, count]) => (Number.isFinite(count) ? [[filter.text(name), count] as const] : [])),
   );
 
-const watch: Filtered<StoreWatch> = ({ lost, writes, denied, said, ...seen }, filter) => ({
-  ...pick(seen, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
+const filterStoreWatch: Filtered<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
+  ...pick(measurements, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
   lost: { times: lost.times, words: lost.words.map(filter.text) },
   writes: { tried: writes.tried, refused: writes.refused, words: writes.words.map(filter.text) },
   denied: denied.map(filter.text),
-  ...(said === undefined ? {} : { said: { before: texts(said.before, filter), now: texts(said.now, filter) } }),
+  ...(serverInfo === undefined
+    ? {}
+    : { said: { before: filterStrings(serverInfo.before, filter), now: filterStrings(serverInfo.now, filter) } }),
 });
 
-const certificate: Filtered<Certificate> = ({ subject, issuer, altNames, fingerprint, ...dates }, filter) => ({
+const filterCertificate: Filtered<Certificate> = ({ subject, issuer, altNames, fingerprint, ...dates }, filter) => ({
   ...pick(dates, ['validFrom', 'validTo']),
   subject: filter.text(subject),
   issuer: filter.text(issuer),
@@ -37,32 +39,32 @@ const certificate: Filtered<Certificate> = ({ subject, issuer, altNames, fingerp
   fingerprint: filter.whole(fingerprint),
 });
 
-const response: Filtered<Response> = (answer, filter) => {
+const filterResponse: Filtered<Response> = (answer, filter) => {
   switch (answer.kind) {
     case 'http':
       return {
         ...pick(answer, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs']),
         ...(answer.whole === undefined ? {} : { whole: { bytes: answer.whole.bytes, sha256: filter.whole(answer.whole.sha256) } }),
-        headers: texts(answer.headers, filter),
+        headers: filterStrings(answer.headers, filter),
         body: filteredBody(answer.body, filter),
         ...(answer.servedBy === undefined
           ? {}
           : { servedBy: { ...pick(answer.servedBy, ['node']), raw: filter.text(answer.servedBy.raw) } }),
       };
     case 'sql':
-      return { ...pick(answer, ['kind', 'affected', 'tookMs', 'connectMs']), rows: answer.rows.map((row) => pairs(row, filter)) };
+      return { ...pick(answer, ['kind', 'affected', 'tookMs', 'connectMs']), rows: answer.rows.map((row) => filterEntries(row, filter)) };
     case 'redis':
       return {
         ...pick(answer, ['kind', 'ttl', 'idleSeconds', 'others', 'timeMs', 'truncated']),
         ...(answer.keys === undefined ? {} : { keys: answer.keys.map(filter.text) }),
-        ...(answer.counts === undefined ? {} : { counts: countsOf(answer.counts, filter) }),
-        ...(answer.watch === undefined ? {} : { watch: watch(answer.watch, filter) }),
+        ...(answer.counts === undefined ? {} : { counts: filterCounts(answer.counts, filter) }),
+        ...(answer.watch === undefined ? {} : { watch: filterStoreWatch(answer.watch, filter) }),
       };
     case 'tls':
       return {
         ...pick(answer, ['kind', 'protocol', 'untrusted', 'asksForCertificate']),
         serverName: filter.text(answer.serverName),
-        chain: answer.chain.map((shown) => certificate(shown, filter)),
+        chain: answer.chain.map((entry) => filterCertificate(entry, filter)),
         ...(answer.wrongName === undefined ? {} : { wrongName: filter.text(answer.wrongName) }),
       };
     case 'bracket':
@@ -91,11 +93,11 @@ const response: Filtered<Response> = (answer, filter) => {
   }
 };
 
-/** What came of a probe, without the words that are not listed. */
+/** Anonymises the outcome of a probe for an export, by replacing every word that is not on the filter's allowlist. */
 export const filteredOutcome: Filtered<Outcome> = (outcome, filter) => {
   switch (outcome.kind) {
     case 'answered':
-      return { kind: 'answered', answer: response(outcome.answer, filter) };
+      return { kind: 'answered', answer: filterResponse(outcome.answer, filter) };
     case 'unanswered':
       return {
         ...pick(outcome, ['kind', 'class', 'setting']),

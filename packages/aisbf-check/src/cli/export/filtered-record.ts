@@ -6,18 +6,18 @@ import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
 /**
- * The filter for a record. What the probes of a run say themselves is ours, and the ids in them are the cluster's.
+ * Builds the word filter for exporting a record. It also allows the cluster's ids and the words in the requests, which this tool wrote.
  *
- * @param words the public ones, in lower case
+ * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const own = [...idsOf(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
-  return wordFilter(words, new Set(own.flatMap(namesIn)));
+  const allowedTexts = [...idsOf(started.cluster), ...observations.flatMap(({ question }) => textsIn(question))];
+  return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
 /**
- * Takes out of one run what others need not see: addresses, names and texts that are neither ids of the cluster file nor public words. Each
- * field that stays is named.
+ * Returns the events of one run, with all addresses, names and texts replaced that the filter does not allow.
+ * Every kept field is listed by name, so a new field stays out of exports until it is added here.
  */
 export function filteredEvents(record: RunRecord, filter: WordFilter): readonly unknown[] {
   const { started, decided, planned, observations, repeated = [], ended } = record;
@@ -29,12 +29,12 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
     },
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
     ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'notApplicable', 'worstCase', 'share'])]),
-    ...observations.map(({ question, outcome, ...when }) => ({
+    ...observations.map(({ question, outcome, ...timing }) => ({
       type: 'observed',
       observation: {
         question: withoutAddresses(question),
         outcome: filteredOutcome(outcome, filter),
-        ...pick(when, ['attempt', 'round', 'traceparent', 'at', 'atMs', 'durationMs']),
+        ...pick(timing, ['attempt', 'round', 'traceparent', 'at', 'atMs', 'durationMs']),
       },
     })),
     ...repeated.map((event) => pick(event, ['type', 'nth', 'cells'])),

@@ -1,12 +1,12 @@
-/** The same JSON with each text replaced by what `text` makes of it. `key` is the nearest property that the text stands under. */
-export function mapTexts(value: unknown, text: (text: string, key: string) => string, key = ''): unknown {
-  if (typeof value === 'string') return text(value, key);
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, text, key));
+/** Returns a copy of a JSON value with every string mapped by a function. `key` is the name of the nearest enclosing property. */
+export function mapTexts(value: unknown, mapText: (mapText: string, key: string) => string, key = ''): unknown {
+  if (typeof value === 'string') return mapText(value, key);
+  if (Array.isArray(value)) return value.map((item) => mapTexts(item, mapText, key));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, mapTexts(item, text, name)]));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, mapTexts(item, mapText, name)]));
 }
 
-/** Every text of a JSON value. */
+/** Collects every string in a JSON value. */
 export function textsIn(value: unknown): readonly string[] {
   const texts: string[] = [];
   mapTexts(value, (text) => {

@@ -2,20 +2,20 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkPages, docsFolder } from '../../model/package-info.js';
 
-/** The words of AISBF and its stores, from the measured notes, which are not packed. It names no cluster but the lab. */
-const AISBF_WORDS = 'aisbf-words.txt';
+/** This file lists the vocabulary of AISBF, MySQL and Redis, taken from internal notes that are not packaged. It names no real cluster. */
+const AISBF_WORDS_FILE = 'aisbf-words.txt';
 
-function textsBelow(folder: string): readonly string[] {
+function readMarkdownFiles(folder: string): readonly string[] {
   const names = readdirSync(folder).filter((name) => name.endsWith('.md'));
   return names.map((name) => readFileSync(join(folder, name), 'utf8'));
 }
 
-/** Every word of the public documentation, in lower case: what may stand in an export without being anyone's. */
+/** Returns the allowlist for exports: every word of the public documentation, in lower case. Such a word reveals nothing private. */
 export function publicWords(): ReadonlySet<string> {
   const docs = docsFolder();
   const texts = [
-    readFileSync(join(docs, AISBF_WORDS), 'utf8'),
-    ...textsBelow(join(docs, 'findings')),
+    readFileSync(join(docs, AISBF_WORDS_FILE), 'utf8'),
+    ...readMarkdownFiles(join(docs, 'findings')),
     ...[...checkPages().values()].map((file) => readFileSync(file, 'utf8')),
   ];
   return new Set(texts.flatMap((text) => text.match(/\p{L}+/gu) ?? []).map((word) => word.toLowerCase()));

@@ -16,7 +16,7 @@ export interface ExportOptions {
   readonly cluster?: string;
 }
 
-/** Writes a stored record as one file that others may read. */
+/** Runs `export`: writes an anonymised copy of a run record, and prints its path. */
 export async function exportTo(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
   const record = await readNamedRecord(path, io.cwd);
   const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
@@ -33,8 +33,8 @@ export async function exportTo(path: string, { out, cluster }: ExportOptions, io
       cause,
     });
   }
-  const stored = judged === 0 ? '' : `, ${plural(judged, 'result')} stored`;
-  io.stderr.write(`${replaced} words and addresses replaced${stored}. Please look through the file before you pass it on.\n`);
+  const storedNote = judged === 0 ? '' : `, ${plural(judged, 'result')} stored`;
+  io.stderr.write(`${replaced} words and addresses replaced${storedNote}. Please look through the file before you pass it on.\n`);
   if (!isFaithful) io.stderr.write('The export does not lead to all findings of the record: their evidence is not in it.\n');
   io.stdout.write(`${shortPath(file, io.cwd)}\n`);
 }

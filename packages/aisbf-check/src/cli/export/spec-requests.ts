@@ -2,10 +2,10 @@ import { omit, pick } from 'es-toolkit';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** Stands in an export for what a spec's author wrote. */
+/** In an export, this replaces text that the author of a spec wrote. */
 export const REMOVED = 'removed';
 
-/** The request of a spec without its query, headers, body, statement and keys. What tells where it went stays. */
+/** Removes the query, headers, body, SQL and Redis keys from the request of a spec, and keeps its target. */
 function anonymousRequest(request: ProbeRequest, key: string, isPublic: (segment: string) => boolean): ProbeRequest {
   const common = { key, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
   switch (request.kind) {
@@ -36,9 +36,9 @@ function anonymousOutcome({ question, outcome }: Observation): Outcome {
 }
 
 /**
- * An observation of a spec without what its author wrote.
- * @param key replaces the key of the request, which holds its path
- * @param isPublic whether a segment of a path may stay; the diagnosis tells AISBF's endpoints apart by their paths
+ * Anonymises one request of a spec (a user-written test) and its outcome for an export.
+ * @param key replaces the key of the request, which contains its path
+ * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
  */
 export const anonymousObservation = (observation: Observation, key: string, isPublic: (segment: string) => boolean): Observation => ({
   ...observation,

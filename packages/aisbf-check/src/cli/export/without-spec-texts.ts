@@ -49,18 +49,18 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
 
 function anonymousResult(result: TestResult, alias: Aliases, keyOf: (key: string) => string): TestResult {
   const { file, expected, received } = result.data;
-  const sides =
+  const comparedValues =
     typeof expected === 'string' && typeof received === 'string'
       ? { expected: alias.value(expected), received: alias.value(received) }
       : undefined;
   return {
     ...result,
-    reason: sides === undefined ? result.code : `expected ${sides.expected}, got ${sides.received}`,
+    reason: comparedValues === undefined ? result.code : `expected ${comparedValues.expected}, got ${comparedValues.received}`,
     evidence: result.evidence.map(keyOf),
     data: {
       ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson', 'message', 'need']),
       ...(typeof file === 'string' && { file: alias.file(file) }),
-      ...sides,
+      ...comparedValues,
     },
   };
 }
@@ -86,19 +86,19 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const isPublic = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
   const specKeys = new Set(observations.flatMap(({ question }) => (question.step === undefined ? [] : [question.key])));
   const keyOf = (key: string): string => (specKeys.has(key) ? alias.request(key) : key);
-  const cellOf = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
+  const anonymousCase = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
   const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
   const specIds = new Set(specCases.map(({ id }) => id));
   const results = specCases.map(
-    ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(cellOf(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
+    ({ cell, verdict }): Judged => ({ type: 'judged', cell: caseId(anonymousCase(cell)), verdict: anonymousResult(verdict, alias, keyOf) }),
   );
   const longestFirst = [...names].sort((a, b) => b.length - a.length);
-  const withoutNames = (text: string): string => longestFirst.reduce((rest, name) => rest.replaceAll(name, alias.spec(name)), text);
+  const withoutNames = (text: string): string => longestFirst.reduce((replaced, name) => replaced.replaceAll(name, alias.spec(name)), text);
   const { selection } = started;
   return {
     ...run,
     started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(withoutName)) }) },
-    ...(planned && { planned: { ...planned, cells: planned.cells.map(cellOf) } }),
+    ...(planned && { planned: { ...planned, cells: planned.cells.map(anonymousCase) } }),
     observations: observations.map((observation) =>
       observation.question.step === undefined ? observation : anonymousObservation(observation, keyOf(observation.question.key), isPublic),
     ),
@@ -115,10 +115,10 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
 }
 
 /**
- * Removes from a record what the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations. A filter of words
- * would not do, because ordinary words make up most of these. The specs cannot be judged afterwards, so the record gets their results.
+ * Removes from a record everything that the authors of its specs wrote: names, files, source lines, prompts, bodies and expectations. The
+ * word filter is not enough, because these are mostly ordinary words. The specs cannot be evaluated afterwards, so their results are stored.
  *
- * @param words the public ones, in lower case
+ * @param words the allowlisted words, in lower case
  */
 export function withoutSpecTexts(record: RunRecord, checks: readonly Check[], words: ReadonlySet<string>): RunRecord {
   const aliases = newAliases();

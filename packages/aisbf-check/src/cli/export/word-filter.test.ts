@@ -33,7 +33,7 @@ describe('what an export keeps of a text', () => {
     expect(replaced()).toBe(3);
   });
 
-  it('an address is no name', () => {
+  it('does not treat an address as a name', () => {
     expect(namesIn('GET http://mysql.internal/x of aisbf-1 at 10.0.0.3')).toEqual(['GET', 'http', 'x', 'of', 'aisbf-1', 'at']);
   });
 });

@@ -1,56 +1,56 @@
 import { isIP } from 'node:net';
 
 /**
- * What a text is made of, the special forms first: the authority of a URL, a date with its time, a long number with its groups, a word with
- * what joins its parts.
+ * Splits a text into tokens. The alternatives are, in order: the authority of a URL, a date with an optional time, a long number that may
+ * be grouped, and a word that may contain `_@.+-`.
  */
-const PIECES =
+const TOKENS =
   /(?<=:\/\/)[^/\s"'|<>?#]+|\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?|\d(?:[ -]?\d){6,}|[\p{L}\p{N}_](?:[\p{L}\p{N}_@.+-]*[\p{L}\p{N}_])?/gu;
 
-const isDate = (piece: string): boolean => /^\d{4}-\d\d-\d\d/.test(piece);
+const isDate = (token: string): boolean => /^\d{4}-\d\d-\d\d/.test(token);
 
-const isAuthority = (text: string, at: number): boolean => text.slice(0, at).endsWith('://');
+const isAuthority = (text: string, offset: number): boolean => text.slice(0, offset).endsWith('://');
 
-/** The words and names of a text as {@link wordFilter} looks them up, without addresses. */
+/** Returns the tokens of a text as {@link wordFilter} looks them up, without addresses. */
 export const namesIn = (text: string): readonly string[] =>
-  [...text.matchAll(PIECES)].flatMap(({ 0: piece, index }) => (isAuthority(text, index) || isIP(piece) !== 0 ? [] : [piece]));
+  [...text.matchAll(TOKENS)].flatMap(({ 0: token, index }) => (isAuthority(text, index) || isIP(token) !== 0 ? [] : [token]));
 
-/** Replaces every word of a text that is not on a list. */
+/** Anonymises texts by replacing every word that is not on an allowlist. */
 export interface WordFilter {
-  /** The text with `x1`, `x2`, ... in place of what is not listed: the same word gets the same number, so that equal texts stay equal. */
+  /** Replaces unlisted words with `x1`, `x2`, ... The same word always gets the same number, so that equal texts stay equal. */
   readonly text: (text: string) => string;
-  /** One number for a text as a whole, whatever its words. */
+  /** Replaces the whole text with one placeholder, even if its words are allowed. */
   readonly whole: (text: string) => string;
-  /** How many different words and texts were replaced. */
+  /** Returns how many distinct words and texts were replaced. */
   readonly replaced: () => number;
 }
 
 /**
- * Makes a filter.
+ * Creates a filter from two allowlists.
  *
- * @param words in lower case: parts of a word are looked up one by one
- * @param names kept where they stand as a whole
+ * @param words allowed words in lower case; a compound such as `a-b` is kept if all its parts are listed
+ * @param names allowed tokens, which must match exactly
  */
 export function wordFilter(words: ReadonlySet<string>, names: ReadonlySet<string>): WordFilter {
   const numbers = new Map<string, number>();
-  const numberOf = (piece: string): string => {
-    const number = numbers.get(piece) ?? numbers.size + 1;
-    numbers.set(piece, number);
+  const placeholderFor = (token: string): string => {
+    const number = numbers.get(token) ?? numbers.size + 1;
+    numbers.set(token, number);
     return `x${number}`;
   };
-  const isListed = (piece: string): boolean =>
-    names.has(piece) ||
-    isDate(piece) ||
-    (!piece.includes('@') &&
-      isIP(piece) === 0 &&
-      piece.split(/[._+-]/).every((part) => part === '' || /^\d{1,4}$/.test(part) || words.has(part.toLowerCase())));
+  const isAllowedPart = (part: string): boolean => part === '' || /^\d{1,4}$/.test(part) || words.has(part.toLowerCase());
+  const isListed = (token: string): boolean => {
+    if (names.has(token) || isDate(token)) return true;
+    const isAddress = token.includes('@') || isIP(token) !== 0;
+    return !isAddress && token.split(/[._+-]/).every(isAllowedPart);
+  };
   return {
     text: (text) =>
-      text.replace(PIECES, (piece, at: number) => {
-        if (isAuthority(text, at)) return `${numberOf(piece)}.invalid`;
-        return isListed(piece) ? piece : numberOf(piece);
+      text.replace(TOKENS, (token, offset: number) => {
+        if (isAuthority(text, offset)) return `${placeholderFor(token)}.invalid`;
+        return isListed(token) ? token : placeholderFor(token);
       }),
-    whole: numberOf,
+    whole: placeholderFor,
     replaced: () => numbers.size,
   };
 }

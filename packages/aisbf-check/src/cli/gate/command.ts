@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { firstOption, type RunCommandOptions, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
-/** `gate`: the run of `diagnose`, with the reports that a pipeline reads. */
+/** Defines `gate`, which makes the same run as `diagnose` and also writes the reports that a CI pipeline reads. */
 export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
   return withShardOption(withRunOptions(withClusterArgument(command)))

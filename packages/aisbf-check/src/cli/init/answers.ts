@@ -1,26 +1,26 @@
 import type { NodeAnswer } from './node-words.js';
 
-/** What a cluster file is written from. Secrets are there by the name of their variable only. */
+/** The values that `init` writes a cluster file from. It holds no secrets, only the names of their environment variables. */
 export interface InitAnswers {
   readonly name: string;
   readonly nodes: readonly NodeAnswer[];
   readonly entry?: { readonly url: string; readonly upstreamHeader?: string };
-  /** Variable with a token that the nodes' configuration lists. */
+  /** The variable with a global token, which is listed in the nodes' configuration. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
-  /** Variable with the address of the database. */
+  /** The variable with the MySQL URL. */
   readonly mysql?: string;
   readonly redis?: { readonly url: string; readonly cachePrefix?: string; readonly responsePrefix?: string };
-  /** As the cluster file is to declare it: `env`, or an address in which a password is a `${NAME}`. */
+  /** The proxy as the cluster file will declare it: `env`, or a URL whose password is written as `${NAME}`. */
   readonly proxy?: string;
   /** TLS settings of the nodes and the balancer, by address. */
   readonly tls?: Readonly<Record<string, TlsAnswer>>;
-  /** Models that the apps really call. */
+  /** The models that applications call. */
   readonly routes: readonly string[];
 }
 
 export interface TlsAnswer {
-  /** The path as the cluster file names it. */
+  /** The path of the CA file, as the cluster file will name it. */
   readonly ca?: string;
   readonly serverName?: string;
 }
@@ -29,22 +29,22 @@ export const isHttps = (url: string): boolean => /^https:/i.test(url);
 
 export interface UserAnswer {
   readonly username: string;
-  /** Variable with a token of that user. */
+  /** The variable with a token of this user. */
   readonly token: string;
-  /** Left out: not known. */
+  /** Undefined if the role is unknown. */
   readonly role?: 'user' | 'admin';
-  /** True: made for this tool, no app uses it. */
+  /** True for a dedicated test user, which no application uses. */
   readonly dedicated?: boolean;
 }
 
-/** `a, b` as words. */
+/** Splits a comma-separated list, and drops empty items. */
 export const wordsIn = (text: string): readonly string[] =>
   text
     .split(',')
     .map((word) => word.trim())
     .filter((word) => word !== '');
 
-/** Every variable that the file will name. */
+/** Returns every environment variable that the cluster file will refer to. */
 export const variablesOf = ({ globalToken, user, mysql, redis, proxy = '' }: InitAnswers): readonly string[] => [
   ...[globalToken, user?.token, mysql, redis?.url].filter((name) => name !== undefined),
   ...[...proxy.matchAll(/\$\{(\w+)\}/g)].flatMap(([, name]) => name ?? []),

@@ -13,81 +13,92 @@ export interface BalancerPart {
 
 type Entry = NonNullable<InitAnswers['entry']>;
 
-const NONE = '-';
-const OTHER = '?';
+const NONE_CHOICE = '-';
+const OTHER_CHOICE = '?';
 
-/** Which header names the node: one that was seen, another, or none. */
+/** Asks which response header identifies the node: a discovered one, another one, or none. */
 async function askForHeader({ dialog }: Asking, proposals: readonly UpstreamProposal[]): Promise<UpstreamProposal | undefined> {
   const header = await dialog.choose({
     message: 'Response header of the balancer that names the node',
     options: [
       ...proposals.map(({ header: name, values }) => ({ value: name, label: name, hint: values.toSorted().join(', ') })),
-      { value: NONE, label: 'none' },
-      { value: OTHER, label: 'another one' },
+      { value: NONE_CHOICE, label: 'none' },
+      { value: OTHER_CHOICE, label: 'another one' },
     ],
   });
-  if (header === NONE) return undefined;
+  if (header === NONE_CHOICE) return undefined;
   const known = proposals.find((proposal) => proposal.header === header);
   if (known !== undefined) return known;
-  const written = await dialog.text({ message: 'Name of that header', example: 'x-upstream', check: headerProblem });
-  return { header: written.toLowerCase(), values: [], nodeOf: new Map() };
+  const enteredHeader = await dialog.text({ message: 'Name of that header', example: 'x-upstream', check: headerProblem });
+  return { header: enteredHeader.toLowerCase(), values: [], nodeOf: new Map() };
 }
 
-/** Values that no node could be found for are shown to the person, who knows. */
-async function settle({ dialog }: Asking, proposal: UpstreamProposal, nodes: readonly NodeSight[]): Promise<UpstreamProposal> {
+/** Asks the user about each header value that could not be matched to a node. */
+async function askForUnmatchedValues(
+  { dialog }: Asking,
+  proposal: UpstreamProposal,
+  nodes: readonly NodeSight[],
+): Promise<UpstreamProposal> {
   const nodeOf = new Map(proposal.nodeOf);
   for (const value of proposal.values) {
-    const left = nodes.filter(({ url }) => ![...nodeOf.values()].includes(url));
-    if (nodeOf.has(value) || left.length === 0) continue;
+    const unmatchedNodes = nodes.filter(({ url }) => ![...nodeOf.values()].includes(url));
+    if (nodeOf.has(value) || unmatchedNodes.length === 0) continue;
     const url = await dialog.choose({
       message: `${proposal.header}: ${value} is which node?`,
-      options: [...left.map((node) => ({ value: node.url, label: node.url })), { value: NONE, label: 'none of them, or unknown' }],
+      options: [
+        ...unmatchedNodes.map((node) => ({ value: node.url, label: node.url })),
+        { value: NONE_CHOICE, label: 'none of them, or unknown' },
+      ],
     });
-    if (url !== NONE) nodeOf.set(value, url);
+    if (url !== NONE_CHOICE) nodeOf.set(value, url);
   }
   return { ...proposal, nodeOf };
 }
 
-/** How many nodes were met, as far as the header shows. */
-function sayWhoWasMet({ dialog }: Asking, proposal: UpstreamProposal, nodes: readonly NodeSight[], sights: readonly BalancerSight[]): void {
+/** Prints which header value belongs to which node, and warns of nodes that served none of the requests. */
+function reportReachedNodes(
+  { dialog }: Asking,
+  proposal: UpstreamProposal,
+  nodes: readonly NodeSight[],
+  responses: readonly BalancerSight[],
+): void {
   dialog.say(isSettled(proposal) ? 'good' : 'info', upstreamLines(proposal));
   const missing = nodes.filter(({ url }) => ![...proposal.nodeOf.values()].includes(url));
   if (isSettled(proposal) && missing.length > 0)
-    dialog.say('bad', `None of ${count(sights.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
+    dialog.say('bad', `None of ${count(responses.length, 'response')} came from ${missing.map(({ url }) => url).join(', ')}.`);
 }
 
-/** Address of the balancer, and the header by which its responses name the node. */
-export async function askForBalancer(asking: Asking, nodes: readonly NodeSight[], kept: (entry: Entry) => void): Promise<BalancerPart> {
-  const { dialog, look, earlier } = asking;
+/**
+ * Asks for the address of the load balancer, and for the response header in which it names the node.
+ * @param save is called with each answer, so that it survives Ctrl-C
+ */
+export async function askForBalancer(context: Asking, nodes: readonly NodeSight[], save: (entry: Entry) => void): Promise<BalancerPart> {
+  const { dialog, discovery, earlier } = context;
   const check = (text: string): string | undefined => {
     if (text.trim() === '') return undefined;
-    const same = nodes.some(({ url }) => URL.canParse(text) && new URL(text).href === new URL(url).href);
-    return same ? 'this is the address of a node. Leave it empty if there is no balancer.' : urlProblem(text);
+    const isNodeAddress = nodes.some(({ url }) => URL.canParse(text) && new URL(text).href === new URL(url).href);
+    return isNodeAddress ? 'this is the address of a node. Leave it empty if there is no balancer.' : urlProblem(text);
   };
   let initial = earlier?.entry?.url;
   for (;;) {
     const message = 'Address of the load balancer (empty for none)';
     const url = (await dialog.text({ message, example: 'https://ai.example', check, ...omitUndefined({ initial }) })).replace(/\/+$/, '');
     if (url === '') return {};
-    kept({ url });
-    const sights = await dialog.during('Sending requests through the balancer', () =>
-      look.balancer(
-        url,
-        nodes.map((node) => node.url),
-      ),
-    );
-    const problem = balancerProblem(sights);
+    save({ url });
+    const nodeUrls = nodes.map((node) => node.url);
+    const responses = await dialog.during('Sending requests through the balancer', () => discovery.balancer(url, nodeUrls));
+    const problem = balancerProblem(responses);
     if (problem !== undefined) dialog.say('bad', `${url}: ${problem}`);
-    if (sights.every((sight) => sight.problem !== undefined)) {
+    if (responses.every((response) => response.problem !== undefined)) {
       if (await dialog.confirm('The balancer does not respond. Keep its address anyway?', false)) return {};
       initial = url;
       continue;
     }
-    const proposals = proposeUpstream(nodes, sights);
-    const chosen = await askForHeader(asking, proposals);
+    const proposals = proposeUpstream(nodes, responses);
+    const chosen = await askForHeader(context, proposals);
     if (chosen === undefined) return {};
-    kept({ url, upstreamHeader: chosen.header });
-    sayWhoWasMet(asking, chosen, nodes, sights);
-    return { upstream: await settle(asking, chosen, nodes) };
+    save({ url, upstreamHeader: chosen.header });
+    reportReachedNodes(context, chosen, nodes, responses);
+    return { upstream: await askForUnmatchedValues(context, chosen, nodes) };
   }
 }

@@ -6,15 +6,22 @@ import { count, nodeLine } from './says.js';
 import { nodesProblem } from './validators.js';
 
 export interface NodesPart {
-  readonly written: readonly WrittenNode[];
-  readonly sights: readonly NodeSight[];
+  readonly entered: readonly WrittenNode[];
+  readonly discovered: readonly NodeSight[];
 }
 
-const asWords = (nodes: readonly WrittenNode[]): string => nodes.map(({ id, url }) => (id === undefined ? url : `${id}=${url}`)).join(' ');
+const formatNodes = (nodes: readonly WrittenNode[]): string =>
+  nodes.map(({ id, url }) => (id === undefined ? url : `${id}=${url}`)).join(' ');
 
-/** Addresses of the nodes. One that does not respond is said at once; it may be kept, left out, or written anew. */
-export async function askForNodes({ dialog, look, earlier }: Asking, kept: (written: readonly WrittenNode[]) => void): Promise<NodesPart> {
-  let initial = earlier === undefined ? undefined : asWords(earlier.nodes);
+/**
+ * Asks for the addresses of the nodes and probes them. If one does not respond, the user can keep it, remove it or correct it.
+ * @param save is called with each answer, so that it survives Ctrl-C
+ */
+export async function askForNodes(
+  { dialog, discovery, earlier }: Asking,
+  save: (nodes: readonly WrittenNode[]) => void,
+): Promise<NodesPart> {
+  let initial = earlier === undefined ? undefined : formatNodes(earlier.nodes);
   for (;;) {
     const text = await dialog.text({
       message: 'Addresses of the nodes, not of the balancer (separated by spaces; NAME=URL to name one)',
@@ -22,26 +29,30 @@ export async function askForNodes({ dialog, look, earlier }: Asking, kept: (writ
       check: nodesProblem,
       ...omitUndefined({ initial }),
     });
-    const written = writtenNodes(text);
-    kept(written);
-    const sights = await dialog.during(`Looking at ${count(written.length, 'node')}`, () => look.nodes(written.map(({ url }) => url)));
-    const bad = sights.filter(({ problem }) => problem !== undefined);
-    dialog.say(bad.length === 0 ? 'good' : 'bad', sights.map(nodeLine).join('\n'));
-    if (bad.length === 0) return { written, sights };
-    const next = await dialog.choose({
-      message: `${count(bad.length, 'node')} cannot be reached. What now?`,
+    const enteredNodes = writtenNodes(text);
+    save(enteredNodes);
+    const discoveredNodes = await dialog.during(`Looking at ${count(enteredNodes.length, 'node')}`, () =>
+      discovery.nodes(enteredNodes.map(({ url }) => url)),
+    );
+    const unreachable = discoveredNodes.filter(({ problem }) => problem !== undefined);
+    dialog.say(unreachable.length === 0 ? 'good' : 'bad', discoveredNodes.map(nodeLine).join('\n'));
+    if (unreachable.length === 0) return { entered: enteredNodes, discovered: discoveredNodes };
+    const choice = await dialog.choose({
+      message: `${count(unreachable.length, 'node')} cannot be reached. What now?`,
       options: [
         { value: 'edit', label: 'Correct the addresses' },
         { value: 'keep', label: 'Keep all of them', hint: 'a check will name the problem' },
-        ...(bad.length < sights.length ? [{ value: 'drop' as const, label: `Remove ${bad.map(({ url }) => url).join(', ')}` }] : []),
+        ...(unreachable.length < discoveredNodes.length
+          ? [{ value: 'drop' as const, label: `Remove ${unreachable.map(({ url }) => url).join(', ')}` }]
+          : []),
       ],
     });
-    if (next === 'keep') return { written, sights };
-    if (next === 'drop') {
-      const good = written.filter((_, index) => sights[index]?.problem === undefined);
-      kept(good);
-      return { written: good, sights: sights.filter(({ problem }) => problem === undefined) };
+    if (choice === 'keep') return { entered: enteredNodes, discovered: discoveredNodes };
+    if (choice === 'drop') {
+      const reachable = enteredNodes.filter((_, index) => discoveredNodes[index]?.problem === undefined);
+      save(reachable);
+      return { entered: reachable, discovered: discoveredNodes.filter(({ problem }) => problem === undefined) };
     }
-    initial = asWords(written);
+    initial = formatNodes(enteredNodes);
   }
 }

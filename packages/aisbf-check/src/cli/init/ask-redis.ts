@@ -5,45 +5,48 @@ import { count } from './says.js';
 import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;
-const OTHER = '?';
+const OTHER_CHOICE = '?';
 
-async function askForPrefix({ dialog }: Asking, what: string, found: readonly string[], usual: string): Promise<string> {
-  const text = (initial: string) => dialog.text({ message: `Prefix of the ${what}`, initial, check: prefixProblem });
-  if (found.length < 2) return text(found[0] ?? usual);
+async function askForPrefix({ dialog }: Asking, subject: string, found: readonly string[], defaultPrefix: string): Promise<string> {
+  const askForText = (initial: string) => dialog.text({ message: `Prefix of the ${subject}`, initial, check: prefixProblem });
+  if (found.length < 2) return askForText(found[0] ?? defaultPrefix);
   const chosen = await dialog.choose({
-    message: `Prefix of the ${what}: this environment's own`,
-    options: [...found.map((prefix) => ({ value: prefix, label: prefix })), { value: OTHER, label: 'another one' }],
+    message: `Prefix of the ${subject}: this environment's own`,
+    options: [...found.map((prefix) => ({ value: prefix, label: prefix })), { value: OTHER_CHOICE, label: 'another one' }],
   });
-  return chosen === OTHER ? text(usual) : chosen;
+  return chosen === OTHER_CHOICE ? askForText(defaultPrefix) : chosen;
 }
 
-/** Redis and its prefixes, as the names of its keys show them. */
-export async function askForRedis(asking: Asking, kept: (redis: Redis) => void): Promise<void> {
-  const { dialog, look, isSet, earlier } = asking;
-  const url = await askForVariable(
-    asking,
+/**
+ * Asks for the Redis URL and the two key prefixes. It proposes the prefixes that the key names in Redis show.
+ * @param save is called with each answer, so that it survives Ctrl-C
+ */
+export async function askForRedis(context: Asking, save: (redis: Redis) => void): Promise<void> {
+  const { dialog, discovery, isSet, earlier } = context;
+  const urlVariable = await askForVariable(
+    context,
     'Environment variable with the Redis URL (empty for none)',
     'AISBF_CHECK_REDIS_URL',
     earlier?.redis?.url,
   );
-  if (url === undefined) return;
-  kept({ url });
-  const sight = isSet(url)
-    ? await dialog.during('Looking for prefixes in Redis (SCAN of key names, bounded)', () => look.redisKeys(url))
+  if (urlVariable === undefined) return;
+  save({ url: urlVariable });
+  const scan = isSet(urlVariable)
+    ? await dialog.during('Looking for prefixes in Redis (SCAN of key names, bounded)', () => discovery.redisKeys(urlVariable))
     : undefined;
-  if (sight?.problem !== undefined) dialog.say('bad', `$${url}: ${sight.problem}`);
-  else if (sight !== undefined)
-    dialog.say('info', `${count(sight.keys.length, 'key')} of AISBF${sight.truncated ? ', and more that were not looked at' : ''}`);
-  const found = proposePrefixes(sight?.keys ?? []);
-  const cachePrefix = await askForPrefix(asking, "nodes' cache keys", found.cache, earlier?.redis?.cachePrefix ?? 'aisbf:');
-  kept({ url, cachePrefix });
-  // Of several environments the response cache of this one lies beside its other keys, as a rule.
-  const beside = found.response.filter((prefix) => prefix.startsWith(cachePrefix));
+  if (scan?.problem !== undefined) dialog.say('bad', `$${urlVariable}: ${scan.problem}`);
+  else if (scan !== undefined)
+    dialog.say('info', `${count(scan.keys.length, 'key')} of AISBF${scan.truncated ? ', and more that were not scanned' : ''}`);
+  const found = proposePrefixes(scan?.keys ?? []);
+  const cachePrefix = await askForPrefix(context, "nodes' cache keys", found.cache, earlier?.redis?.cachePrefix ?? 'aisbf:');
+  save({ url: urlVariable, cachePrefix });
+  // If environments share Redis, the response prefix of each one usually starts with its cache prefix.
+  const matching = found.response.filter((prefix) => prefix.startsWith(cachePrefix));
   const responsePrefix = await askForPrefix(
-    asking,
+    context,
     'response cache',
-    beside.length > 0 ? beside : found.response,
+    matching.length > 0 ? matching : found.response,
     `${cachePrefix}response:`,
   );
-  kept({ url, cachePrefix, responsePrefix });
+  save({ url: urlVariable, cachePrefix, responsePrefix });
 }

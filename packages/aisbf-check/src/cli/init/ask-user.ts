@@ -7,21 +7,28 @@ import { tokenLine } from './says.js';
 
 export interface UserPart {
   readonly answer?: UserAnswer;
-  /** What one node lists for that user; left out: it was not read. */
-  readonly sight?: UserSight;
+  /** The routes and role that one node lists for the user. Undefined if they were not read. */
+  readonly listing?: UserSight;
 }
 
-/** The sentence that a person consents to. */
+/** Builds the question that asks for consent, because reading a user's routes has a side effect on the node. */
 export const CONSENT = (username: string): string =>
   `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
-async function mayList({ dialog }: Asking, { username, dedicated }: UserAnswer): Promise<boolean> {
+async function mayReadRoutes({ dialog }: Asking, { username, dedicated }: UserAnswer): Promise<boolean> {
   return dedicated === true || (await dialog.confirm(CONSENT(username), false));
 }
 
-/** A user, whether it is made for this tool, and what it has; nothing of it is listed without consent. */
-export async function askForUser(asking: Asking, answering: readonly NodeSight[], kept: (answer: UserAnswer) => void): Promise<UserPart> {
-  const { dialog, look, isSet, earlier } = asking;
+/**
+ * Asks for an AISBF user and its token, and tries the token. The user's routes are read only for a dedicated test user, or with consent.
+ * @param save is called with each answer, so that it survives Ctrl-C
+ */
+export async function askForUser(
+  context: Asking,
+  reachableNodes: readonly NodeSight[],
+  save: (answer: UserAnswer) => void,
+): Promise<UserPart> {
+  const { dialog, discovery, isSet, earlier } = context;
   const username = await dialog.text({
     message: 'Name of a user, exactly as in the database (empty for none)',
     example: 'alice',
@@ -30,36 +37,32 @@ export async function askForUser(asking: Asking, answering: readonly NodeSight[]
   });
   if (username === '') return {};
   const token = await askForVariable(
-    asking,
+    context,
     `Environment variable with a token of ${username} (empty: leave ${username} out)`,
     'AISBF_CHECK_USER_TOKEN',
     earlier?.user?.token,
   );
   if (token === undefined) return {};
-  const request = `Is ${username} a dedicated test user, which no app uses? Write checks touch only its rows.`;
-  const dedicated = await dialog.confirm(request, false);
+  const question = `Is ${username} a dedicated test user, which no app uses? Write checks touch only its rows.`;
+  const dedicated = await dialog.confirm(question, false);
   const answer: UserAnswer = { username, token, ...(dedicated ? { dedicated } : {}) };
-  kept(answer);
-  if (!isSet(token) || answering.length === 0) return { answer };
-  const sights = await dialog.during('Trying the token on each node', () =>
-    look.userToken(
-      answer,
-      answering.map(({ url }) => url),
-    ),
+  save(answer);
+  if (!isSet(token) || reachableNodes.length === 0) return { answer };
+  const urls = reachableNodes.map(({ url }) => url);
+  const tokenResults = await dialog.during('Trying the token on each node', () => discovery.userToken(answer, urls));
+  const accepting = tokenResults.find(({ accepted }) => accepted);
+  dialog.say(tokenResults.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${token}`, tokenResults));
+  if (accepting === undefined || !(await mayReadRoutes(context, answer))) return { answer };
+  const userListing = await dialog.during(`Reading what ${username} has on ${accepting.url}`, () =>
+    discovery.listings(answer, accepting.url),
   );
-  const accepting = sights.find(({ accepted }) => accepted);
-  dialog.say(sights.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`$${token}`, sights));
-  if (accepting === undefined || !(await mayList(asking, answer))) return { answer };
-  const sight = await dialog.during(`Reading what ${username} has on ${accepting.url}`, () => look.listings(answer, accepting.url));
-  const role = proposeRole(
-    sight,
-    answering.find(({ url }) => url === accepting.url),
-  );
+  const acceptingNode = reachableNodes.find(({ url }) => url === accepting.url);
+  const role = proposeRole(userListing, acceptingNode);
   dialog.say(
-    sight.problem === undefined ? 'good' : 'bad',
-    sight.problem ?? `${username}: role ${role ?? 'not shown'}, own routes: ${sight.routes.join(', ') || 'none'}`,
+    userListing.problem === undefined ? 'good' : 'bad',
+    userListing.problem ?? `${username}: role ${role ?? 'not shown'}, own routes: ${userListing.routes.join(', ') || 'none'}`,
   );
-  const whole = { ...answer, ...omitUndefined({ role }) };
-  kept(whole);
-  return { answer: whole, sight };
+  const withRole = { ...answer, ...omitUndefined({ role }) };
+  save(withRole);
+  return { answer: withRole, listing: userListing };
 }

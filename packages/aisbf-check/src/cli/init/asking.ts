@@ -3,28 +3,28 @@ import type { Dialog } from './dialog.js';
 import type { Look } from './discovery/discover-cluster.js';
 import { variableProblem } from './validators.js';
 
-/** What every question has at hand. */
+/** The context that every question of the `init` dialog gets. */
 export interface Asking {
   readonly dialog: Dialog;
-  readonly look: Look;
-  /** Answers of a dialog that was ended early: they are filled in. */
+  readonly discovery: Look;
+  /** The answers of an interrupted dialog, which become the initial values. */
   readonly earlier?: InitAnswers;
-  /** Whether a variable has a value here, so that it can be used for a look. */
+  /** Returns true if the environment variable has a value, so that requests can use it. */
   isSet(variable: string): boolean;
-  /** What any command would say of a file with these answers; undefined: nothing. */
+  /** Returns the first validation error of a cluster file with these answers, or undefined. */
   problemOf(answers: InitAnswers): string | undefined;
 }
 
-/** The name of a variable: what was said earlier, or the usual one where it is set, is proposed. Undefined: none. */
+/** Asks for the name of an environment variable. It proposes the earlier answer, or the default name if that is set. Undefined means none. */
 export async function askForVariable(
   { dialog, isSet }: Asking,
   message: string,
-  usual: string,
+  defaultName: string,
   earlier: string | undefined,
 ): Promise<string | undefined> {
-  const proposed = earlier ?? (isSet(usual) ? usual : undefined);
+  const proposed = earlier ?? (isSet(defaultName) ? defaultName : undefined);
   const initial = proposed === undefined ? {} : { initial: proposed };
-  const name = await dialog.text({ message, ...initial, example: usual, check: variableProblem });
+  const name = await dialog.text({ message, ...initial, example: defaultName, check: variableProblem });
   if (name === '') return undefined;
   if (!isSet(name)) dialog.say('info', `$${name} is not set here, so it is not tried now. Set it before you run a check.`);
   return name;

@@ -10,7 +10,7 @@ const got = (status: number, headers: Readonly<Record<string, string>>): Got => 
   answer: { status, contentType: 'text/html', body: '' },
 });
 
-/** A balancer that takes turns. @param sent filled with the paths that it is sent */
+/** A round-robin balancer. It appends each requested path to `sent`. */
 function balancerOf(turns: readonly ((path: string) => Got)[], sent: string[]): Get {
   let turn = 0;
   return async (to, path) => {
@@ -43,7 +43,7 @@ test('a node that is down behind the balancer does not hide its header', async (
   expect(best?.nodeOf.get('two')).toBe('http://b.lan:1');
 });
 
-test('a balancer that keeps the dashboard from outside is sent the public page', async () => {
+test('requests the public page if the balancer blocks the dashboard', async () => {
   const sent: string[] = [];
   const closed = (path: string) => got(path === '/' ? 200 : 403, { 'x-up': 'one' });
   const sights = await lookAtBalancer(balancerOf([closed], sent), NODES.length);
@@ -52,7 +52,7 @@ test('a balancer that keeps the dashboard from outside is sent the public page',
   expect(sights.length).toBeGreaterThanOrEqual(11);
 });
 
-test('one that does not respond at all is not waited for again', async () => {
+test('sends no second batch to a balancer that does not respond', async () => {
   const sent: string[] = [];
   const sights = await lookAtBalancer(balancerOf([() => ({ ok: false, why: 'connection refused' })], sent), NODES.length);
   expect(sent).toHaveLength(5);

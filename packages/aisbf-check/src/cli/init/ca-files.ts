@@ -3,7 +3,7 @@ import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-te
 import { UsageError } from '../process/exit-codes.js';
 import { type InitAnswers, isHttps } from './answers.js';
 
-async function demandCertificate(file: string, cwd: string): Promise<void> {
+async function assertCertificateFile(file: string, cwd: string): Promise<void> {
   if (/\.ya?ml$/.test(file))
     throw new UsageError(
       `Failed to read --ca: ${file} is no certificate. Please name the cluster file first: aisbf-check init ${file} --ca FILE...`,
@@ -18,16 +18,16 @@ async function demandCertificate(file: string, cwd: string): Promise<void> {
 }
 
 /**
- * The files of `--ca` as the cluster file will name them: a relative path starts from its folder.
+ * Validates the files of `--ca`, and returns their paths for the cluster file. Relative paths are made relative to its folder.
  * @throws {UsageError} if a file holds no certificate
  */
 export async function readCaFiles(files: readonly string[], clusterFile: string, cwd: string): Promise<readonly string[]> {
-  for (const file of files) await demandCertificate(file, cwd);
+  for (const file of files) await assertCertificateFile(file, cwd);
   return files.map((file) => (isAbsolute(file) ? file : relative(dirname(clusterFile), resolve(cwd, file)).split(sep).join('/')));
 }
 
 /**
- * Gives every https address the one file of `--ca`, for `--from-env`, which makes no handshake.
+ * Assigns the single file of `--ca` to every https address. `--from-env` needs this, because it makes no TLS handshake to choose a file.
  * @throws {UsageError} if there are several files
  */
 export function withCaFile(answers: InitAnswers, [ca, ...more]: readonly string[]): InitAnswers {

@@ -3,34 +3,34 @@ import { confirm, isCancel, log, multiselect, type Option, select, text } from '
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { Cancelled, type Choice, type Dialog } from './dialog.js';
 
-/** So many lines of a long list are seen at once. */
-const MAX_ITEMS = 12;
+/** A long list shows this many items at a time. */
+const MAX_VISIBLE_ITEMS = 12;
 
-function answered<T>(answer: T | symbol): T {
+function unlessCancelled<T>(answer: T | symbol): T {
   if (isCancel(answer) || typeof answer === 'symbol') throw new Cancelled('cancelled');
   return answer;
 }
 
 const optionOf = ({ value, label, hint }: Choice<string>): Option<string> => ({ value, label, ...omitUndefined({ hint }) });
 
-/** The result of `work`, unless Ctrl-C comes first. */
+/** Returns the result of `work`, or throws `Cancelled` if Ctrl-C comes first. */
 async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   if (signal.aborted) throw new Cancelled('cancelled');
-  let end = (): void => undefined;
+  let onAbort = (): void => undefined;
   const aborted = new Promise<never>((_resolve, reject) => {
-    end = () => reject(new Cancelled('cancelled'));
-    signal.addEventListener('abort', end, { once: true });
+    onAbort = () => reject(new Cancelled('cancelled'));
+    signal.addEventListener('abort', onAbort, { once: true });
   });
   try {
     return await Promise.race([work, aborted]);
   } finally {
-    signal.removeEventListener('abort', end);
+    signal.removeEventListener('abort', onAbort);
   }
 }
 
-/** The dialog in a terminal. Everything goes to `output` (stderr): results have stdout to themselves. */
+/** Implements the prompts of `init` with the clack library. They are written to `output` (stderr), so that stdout has only results. */
 export function clackDialog(output: Writable, signal: AbortSignal): Dialog {
-  const asOne = <T extends string>(options: readonly Choice<T>[], value: string): T => {
+  const chosenValue = <T extends string>(options: readonly Choice<T>[], value: string): T => {
     const chosen = options.find((option) => option.value === value);
     if (chosen === undefined) throw new Cancelled('nothing was chosen');
     return chosen.value;
@@ -44,12 +44,12 @@ export function clackDialog(output: Writable, signal: AbortSignal): Dialog {
         validate,
         ...omitUndefined({ initialValue: initial, placeholder: example }),
       });
-      return answered<string>(given ?? '').trim();
+      return unlessCancelled<string>(given ?? '').trim();
     },
     async choose({ message, options, initial }) {
       const shown = options.map(optionOf);
       const given = await select<string>({ message, output, options: shown, ...omitUndefined({ initialValue: initial }) });
-      return asOne(options, answered<string>(given));
+      return chosenValue(options, unlessCancelled<string>(given));
     },
     async pick({ message, options, initial }) {
       const shown = options.map(optionOf);
@@ -59,21 +59,21 @@ export function clackDialog(output: Writable, signal: AbortSignal): Dialog {
         options: shown,
         initialValues: initial,
         required: false,
-        maxItems: MAX_ITEMS,
+        maxItems: MAX_VISIBLE_ITEMS,
       });
-      return answered<string[]>(given);
+      return unlessCancelled<string[]>(given);
     },
     async confirm(message, initialValue) {
-      return answered<boolean>(await confirm({ message, output, initialValue }));
+      return unlessCancelled<boolean>(await confirm({ message, output, initialValue }));
     },
-    async during(what, work) {
-      // No spinner of clack's: it ends the whole process at Ctrl-C, and with it what was entered.
-      log.step(`${what} ...`, { output });
+    async during(activity, work) {
+      // Clack's spinner is not used, because it exits the process on Ctrl-C and the answers would be lost.
+      log.step(`${activity} ...`, { output });
       return unlessAborted(signal, work());
     },
-    say(kind, words) {
-      const say = { info: log.info, good: log.success, bad: log.warn }[kind];
-      say(words, { output });
+    say(kind, message) {
+      const print = { info: log.info, good: log.success, bad: log.warn }[kind];
+      print(message, { output });
     },
   };
 }

@@ -1,17 +1,17 @@
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { NodeAnswer } from './node-words.js';
 
-/** YAML takes a JSON string for what it is, whatever is in it. */
+/** Every JSON string is also a valid YAML string with the same value. */
 const quoted = (text: string): string => JSON.stringify(text);
 const reference = (variable: string): string => `"\${${variable}}"`;
 
-/** A section, or the same as a comment where nothing was said of it. */
+/** Renders a commented section. If it has no lines, the example is written as a comment instead. */
 function section(comment: string, lines: readonly string[], example: readonly string[]): string {
   const body = lines.length > 0 ? lines : example.map((line) => `# ${line}`);
   return [...comment.split('\n').map((line) => `# ${line}`), ...body].join('\n');
 }
 
-/** The `tls` key of an address with a comma before it, or nothing. */
+/** Returns `, tls: { ... }` for an address, or an empty string if it has no TLS settings. */
 function tlsKey({ tls }: InitAnswers, url: string): string {
   const settings = Object.entries(tls?.[url] ?? {}).map(([key, value]) => `${key}: ${quoted(value)}`);
   return settings.length === 0 ? '' : `, tls: { ${settings.join(', ')} }`;
@@ -21,11 +21,11 @@ const nodeLine = ({ id, url, upstream }: NodeAnswer, answers: InitAnswers): stri
   `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`}${tlsKey(answers, url)} }`;
 
 function userLine({ username, token, role, dedicated }: UserAnswer): string {
-  const more = `${role === undefined ? '' : `role: ${role}, `}${dedicated ? 'harness: true, ' : ''}`;
-  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${more}token: ${reference(token)} }`;
+  const optionalKeys = `${role === undefined ? '' : `role: ${role}, `}${dedicated ? 'harness: true, ' : ''}`;
+  return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${optionalKeys}token: ${reference(token)} }`;
 }
 
-/** Id of the global token, which must not be that of the user. */
+/** Returns the identity id for the global token, which must differ from the user's. */
 const globalId = ({ user }: InitAnswers): string => (user?.username === 'ops' ? 'global' : 'ops');
 
 function identityLines(answers: InitAnswers): readonly string[] {
@@ -37,11 +37,11 @@ function identityLines(answers: InitAnswers): readonly string[] {
   return lines.length === 0 ? [] : ['identities:', ...lines];
 }
 
-/** Who calls a route: a user's own models are called by that user, the others by whoever is there first. */
+/** Returns the identity that calls a route: the user for the user's own models, otherwise the global token if there is one. */
 export function callerOf(model: string, answers: InitAnswers): string | undefined {
   const { globalToken, user } = answers;
-  const own = model.startsWith('user-');
-  return own || globalToken === undefined ? user?.username : globalId(answers);
+  const isUserRoute = model.startsWith('user-');
+  return isUserRoute || globalToken === undefined ? user?.username : globalId(answers);
 }
 
 function routeLines(answers: InitAnswers): readonly string[] {
@@ -64,7 +64,7 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
 }
 
 /**
- * The text of a cluster file that says what it was told, and shows what more could be said.
+ * Renders the cluster file that `init` writes. Sections without answers appear as commented examples.
  * @param schema path of the JSON schema, for editors
  * @param specsFolder the folder that holds its specs, if there is one
  */
@@ -73,15 +73,15 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
   const header = entry?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(entry.upstreamHeader)}`;
   const sections = [
     `# yaml-language-server: $schema=${schema}`,
-    '# What this cluster is. `aisbf-check explain cluster-file` describes every key. No secret is written here: each is named by a variable.',
+    '# This file describes your cluster. `aisbf-check explain cluster-file` lists every key. Secrets are read from environment variables.',
     `name: ${quoted(answers.name)}`,
     section(
-      'The load balancer. upstreamHeader: its response header that names the node; nodes[].upstream: what it calls a node there, if neither id nor host:port.',
+      'The load balancer. upstreamHeader is its response header that names the node. Set nodes[].upstream if that name is neither the id nor host:port.',
       entry === undefined ? [] : [`entry: { url: ${quoted(entry.url)}${header}${tlsKey(answers, entry.url)} }`],
       ['entry: { url: "https://ai.example", upstreamHeader: x-upstream }'],
     ),
     [
-      '# Each node by an address of its own, past the balancer. One in repair: drain: { reason: new disk, expires: 2030-01-31 }',
+      '# Each node needs its direct address, which bypasses the balancer. For a node under repair, add drain: { reason: new disk, expires: 2030-01-31 }',
       'nodes:',
       ...answers.nodes.map((node) => nodeLine(node, answers)),
     ].join('\n'),
@@ -91,12 +91,12 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
           `# The HTTP proxy between this machine and the nodes. Without it probes go directly, whatever the environment says.\nproxy: ${quoted(answers.proxy)}`,
         ]),
     section(
-      "Whose tokens the probes use. global: listed in the nodes' configuration. user: a row of the shared database; harness: true marks a dedicated test user (at most one).",
+      "The tokens that probes use. A global token is listed in the nodes' configuration, and a user is a row in the shared database; harness: true marks a dedicated test user (at most one).",
       identityLines(answers),
       ['identities:', `  - { id: ops, kind: global, token: "\${AISBF_CHECK_TOKEN}" }`],
     ),
     section(
-      'The shared database, by an account that may only read (doctor checks that).\nwriteUrl: an account that may write token rows (INSERT, DELETE, UPDATE of is_active); with a dedicated test user and allow: [mutates] it proves which database each node uses.',
+      'The shared database, with an account that may only read (doctor checks that).\nwriteUrl: an account that may write token rows (INSERT, DELETE, UPDATE of is_active); with a dedicated test user and allow: [mutates] it proves which database each node uses.',
       answers.mysql === undefined ? [] : ['mysql:', `  url: ${reference(answers.mysql)}`],
       ['mysql:', `  url: "\${AISBF_CHECK_MYSQL_URL}"`],
     ),
@@ -117,22 +117,22 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       specsFolder === undefined ? [] : [`specs: [${specsFolder}]`],
       ['specs: [specs/]'],
     ),
-    section('The routes that your apps really call, and as whom.', routeLines(answers), [
+    section('The routes that your apps call, and the identities that call them.', routeLines(answers), [
       'routes:',
       '  - { id: chat-default, model: "autoselect:chat-default", identities: [ops], expect: { maxLatencyMs: 5000 } }',
     ]),
     section(
-      'Reading is always allowed. spends: completions, which prove routes and cache. mutates: rows that are removed again.\nThe command line can add to it (--allow). aisbf-check diagnose --plan prints what a run would take.',
+      'Reading is always allowed. spends permits completions, which test routes and the cache. mutates permits test rows, which are cleaned up.\nThe option --allow adds permissions. aisbf-check diagnose --plan prints what a run would cost.',
       [],
       ['allow: [spends]', 'budget: { requests: 500, completions: 20 }'],
     ),
     section(
-      'With mutates, tokens and a rotation come and go, in labs and staging only, to see how soon each node shows it. Where this is one that\nis called production: inProduction: true.',
+      'With mutates, a run creates and deletes tokens and a rotation, to measure how soon each node sees the change.\nThis happens only in labs and staging. To permit it in production, add inProduction: true.',
       [],
       ['convergence: { withinSeconds: 5 }'],
     ),
     section(
-      'What is known to be wrong and tolerated until a date; an expired waiver is a finding.',
+      'Known problems that are tolerated until a date. An expired waiver is a finding.',
       [],
       ['waivers:', '  - { finding: node-unreachable, culprits: [n3], reason: new disk, expires: 2030-01-31 }'],
     ),

@@ -3,12 +3,12 @@ import { proxyOption } from '../options/proxy-option.js';
 import type { Io } from '../process/io.js';
 import type { InitOptions } from './run.js';
 
-/** `init`: a commented cluster file, from answers, from looking at the cluster, or from the environment. */
+/** Defines `init`, which writes a commented cluster file from a dialog, from probing the nodes, or from environment variables. */
 export function initCommand(io: Io): Command {
   return new Command('init')
     .description('write a commented cluster file: in a dialog, or from the nodes that --from names')
     .argument('[file]', 'file to write; before --from', 'aisbf-check.yaml')
-    .option('--from <urls...>', 'no dialog: look at these nodes (NAME=URL to name one)')
+    .option('--from <urls...>', 'no dialog: probe these nodes (NAME=URL to name one)')
     .option('--entry <url>', 'with --from: the load balancer')
     .option('--name <name>', 'with --from: what the cluster is called (default: aisbf)')
     .option('--token-env <name>', 'with --from: variable with a global token (default: AISBF_CHECK_TOKEN, if set)')

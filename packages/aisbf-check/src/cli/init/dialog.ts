@@ -1,32 +1,34 @@
-/** One thing to choose. */
+/** One option of a selection prompt. */
 export interface Choice<T> {
   readonly value: T;
   readonly label: string;
   readonly hint?: string;
 }
 
-/** A person at a terminal. Each method ends with an answer that its `check` has accepted, or throws {@link Cancelled}. */
+/** The prompts of `init`. Each one resolves to a valid answer, or throws {@link Cancelled}. */
 export interface Dialog {
-  /** @param initial what stands there already, to be edited */
+  /** Asks for text. `initial` is prefilled, and `check` returns an error message for invalid input. */
   text(request: {
     readonly message: string;
     readonly initial?: string;
     readonly example?: string;
     readonly check: (text: string) => string | undefined;
   }): Promise<string>;
+  /** Asks for exactly one option. */
   choose<T extends string>(request: { readonly message: string; readonly options: readonly Choice<T>[]; readonly initial?: T }): Promise<T>;
+  /** Asks for any number of options. */
   pick(request: {
     readonly message: string;
     readonly options: readonly Choice<string>[];
     readonly initial: readonly string[];
   }): Promise<readonly string[]>;
   confirm(message: string, initial: boolean): Promise<boolean>;
-  /** Says that something takes a while. */
-  during<T>(what: string, work: () => Promise<T>): Promise<T>;
+  /** Shows a progress message while `work` runs. */
+  during<T>(activity: string, work: () => Promise<T>): Promise<T>;
   say(kind: 'info' | 'good' | 'bad', text: string): void;
 }
 
-/** Ctrl-C. */
+/** The user pressed Ctrl-C. */
 export class Cancelled extends Error {
   override readonly name = 'Cancelled';
 }

@@ -7,37 +7,37 @@ import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 
-/** What stands for a variable that is not set yet, so that the rest of the file can be checked. */
-function withStandIns(env: Io['env'], { mysql, redis }: InitAnswers): Io['env'] {
+/** Returns the environment with placeholders for unset variables, so that the rest of a new cluster file can be validated. */
+function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['env'] {
   const addresses: [string | undefined, string][] = [
     [mysql, 'mysql://reader:x@db.invalid/aisbf'],
     [redis?.url, 'redis://cache.invalid/0'],
   ];
-  const standIns = Object.fromEntries(addresses.flatMap(([name, value]) => (name === undefined ? [] : [[name, value]])));
+  const placeholders = Object.fromEntries(addresses.flatMap(([name, value]) => (name === undefined ? [] : [[name, value]])));
   const lookUp = (real: Io['env'], name: string): string | undefined =>
-    // Where there is a proxy is for the environment to say; that none is set says something as well.
-    PROXY_VARIABLES.includes(name) ? real[name] : real[name] || (standIns[name] ?? 'stand-in');
+    // Proxy variables get no placeholder, because an unset one means that there is no proxy.
+    PROXY_VARIABLES.includes(name) ? real[name] : real[name] || (placeholders[name] ?? 'stand-in');
   return new Proxy(env, { get: (real, name) => (typeof name === 'string' ? lookUp(real, name) : undefined) });
 }
 
 /**
- * The cluster that a text declares, whatever variables are set.
- * @throws {ClusterFileError} what any command would say of it
+ * Parses the text of a new cluster file, even if its variables are not set yet.
+ * @throws {ClusterFileError} if the file is invalid
  */
 export const clusterOf = (text: string, answers: InitAnswers, env: Io['env'], file: string): Cluster =>
-  parseCluster(text, { file, env: withStandIns(env, answers), readFile: readTokenText });
+  parseCluster(text, { file, env: withPlaceholders(env, answers), readFile: readTokenText });
 
 /**
- * A cluster of these answers, to send requests to.
+ * Builds a temporary cluster from the answers so far, so that `init` can send requests to it.
  * @param file the cluster file that will be written: errors name it, and relative paths start from its folder
  * @throws {ClusterFileError}
  */
 export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, 'nodes'>, env: Io['env'], file: string): Cluster => {
-  const whole: InitAnswers = { name: 'init', routes: [], ...answers };
-  return clusterOf(clusterText(whole, ''), whole, env, file);
+  const withDefaults: InitAnswers = { name: 'init', routes: [], ...answers };
+  return clusterOf(clusterText(withDefaults, ''), withDefaults, env, file);
 };
 
-/** The first thing that any command would say of a file with these answers; undefined: nothing. */
+/** Returns the first validation error of a cluster file with these answers, or undefined. */
 export function problemOf(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
   try {
     clusterOf(clusterText(answers, ''), answers, env, file);

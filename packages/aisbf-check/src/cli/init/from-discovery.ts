@@ -10,77 +10,80 @@ import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
 import { calledByBalancer, isSettled, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
 import { balancerProblem, count, nodeLine, tokenLine, upstreamLine } from './says.js';
 
-/** What the command line gives where nobody is asked. */
+/** The validated options of `init --from`, which works without a dialog. */
 export interface Given {
   readonly from: readonly string[];
   readonly name?: string;
   readonly entry?: string;
-  /** Names of variables that have a value. */
+  /** This field, `mysql` and `redis` hold the names of environment variables that are set. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
-  /** True: that user's listings may be read, though apps use it. */
+  /** True if the user's routes may be read although applications use that user. */
   readonly mayList: boolean;
   readonly mysql?: string;
   readonly redis?: string;
   readonly cachePrefix?: string;
   readonly responsePrefix?: string;
-  /** Left out: those that the nodes list. */
+  /** If undefined, the routes that the nodes list are used. */
   readonly routes?: readonly string[];
 }
 
-/** Says one thing: found, or left out and why. */
+/** Prints one line of progress: something was found, failed, or was skipped. */
 export type Say = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
 
-interface At {
+interface Context {
   readonly given: Given;
-  readonly look: Look;
+  readonly discovery: Look;
   readonly say: Say;
   readonly nodes: readonly NodeSight[];
-  /** Addresses of those that are AISBF nodes. */
+  /** The URLs of the nodes that responded as AISBF nodes. */
   readonly urls: readonly string[];
 }
 
-async function balancer({
+interface DiscoveredUser {
+  readonly answer?: UserAnswer;
+  readonly listing?: UserSight;
+}
+
+async function discoverBalancer({
   given,
-  look,
+  discovery,
   say,
   nodes,
-}: At): Promise<{ readonly entry?: InitAnswers['entry']; readonly upstream?: UpstreamProposal }> {
+}: Context): Promise<{ readonly entry?: InitAnswers['entry']; readonly upstream?: UpstreamProposal }> {
   const { entry: url } = given;
   if (url === undefined) {
     say('left-out', 'entry: no balancer was named. Add --entry URL to have balancer and nodes compared.');
     return {};
   }
-  const sights = await look.balancer(
-    url,
-    nodes.map((node) => node.url),
-  );
-  const problem = balancerProblem(sights);
+  const nodeUrls = nodes.map((node) => node.url);
+  const responses = await discovery.balancer(url, nodeUrls);
+  const problem = balancerProblem(responses);
   if (problem !== undefined) say('bad', `balancer ${url}: ${problem}`);
-  if (sights.every((sight) => sight.problem !== undefined)) return { entry: { url } };
-  const [best] = proposeUpstream(nodes, sights);
+  if (responses.every((response) => response.problem !== undefined)) return { entry: { url } };
+  const [best] = proposeUpstream(nodes, responses);
   if (best !== undefined && isSettled(best)) {
     say('good', `balancer ${url}: ${upstreamLine(best)}`);
     return { entry: { url, upstreamHeader: best.header }, upstream: best };
   }
   const why =
     best === undefined
-      ? `no response header differs from node to node in ${count(sights.length, 'response')}`
+      ? `no response header differs from node to node in ${count(responses.length, 'response')}`
       : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
   say('left-out', `entry.upstreamHeader: ${why}.`);
   return { entry: { url } };
 }
 
-function namedNodes(written: readonly WrittenNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
-  const called = upstream === undefined ? new Map<string, string>() : calledByBalancer(upstream);
-  return proposeIds(written, called).map((id, index) => {
-    const url = written[index]?.url ?? '';
-    const value = upstreamValue({ id, url }, called.get(url));
+function namedNodes(entered: readonly WrittenNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
+  const balancerNames = upstream === undefined ? new Map<string, string>() : calledByBalancer(upstream);
+  return proposeIds(entered, balancerNames).map((id, index) => {
+    const url = entered[index]?.url ?? '';
+    const value = upstreamValue({ id, url }, balancerNames.get(url));
     return { id, url, ...omitUndefined({ upstream: value }) };
   });
 }
 
-async function globalToken({ given, look, say, urls }: At): Promise<readonly TokenSight[]> {
+async function checkGlobalToken({ given, discovery, say, urls }: Context): Promise<readonly TokenSight[]> {
   if (given.globalToken === undefined) {
     say('left-out', 'global token: no variable was named. Add --token-env NAME.');
     return [];
@@ -89,14 +92,14 @@ async function globalToken({ given, look, say, urls }: At): Promise<readonly Tok
     say('left-out', `global token $${given.globalToken}: no node could be reached to try it.`);
     return [];
   }
-  const sights = await look.globalToken(given.globalToken, urls);
-  say(sights.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${given.globalToken}`, sights));
-  return sights;
+  const results = await discovery.globalToken(given.globalToken, urls);
+  say(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${given.globalToken}`, results));
+  return results;
 }
 
-/** What a user has and may do, where that may be read. */
-async function listings(at: At, user: UserAnswer, url: string): Promise<UserSight | undefined> {
-  const { given, look, say, nodes } = at;
+/** Reads a user's routes and role, if the options permit it. */
+async function readUserRoutes(context: Context, user: UserAnswer, url: string): Promise<UserSight | undefined> {
+  const { given, discovery, say, nodes } = context;
   if (user.dedicated !== true && !given.mayList) {
     say(
       'left-out',
@@ -104,18 +107,16 @@ async function listings(at: At, user: UserAnswer, url: string): Promise<UserSigh
     );
     return undefined;
   }
-  const sight = await look.listings(user, url);
-  const role = proposeRole(
-    sight,
-    nodes.find((node) => node.url === url),
-  );
-  if (sight.problem !== undefined) say('bad', `routes of ${user.username}: ${sight.problem}`);
-  else say('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${sight.routes.join(', ') || 'none'}`);
-  return { routes: sight.routes, emptyRoutes: sight.emptyRoutes ?? [], ...omitUndefined({ role }) };
+  const listing = await discovery.listings(user, url);
+  const node = nodes.find((candidate) => candidate.url === url);
+  const role = proposeRole(listing, node);
+  if (listing.problem !== undefined) say('bad', `routes of ${user.username}: ${listing.problem}`);
+  else say('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${listing.routes.join(', ') || 'none'}`);
+  return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
-async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly sight?: UserSight }> {
-  const { given, look, say, urls } = at;
+async function discoverUser(context: Context): Promise<DiscoveredUser> {
+  const { given, discovery, say, urls } = context;
   if (given.user === undefined) {
     say(
       'left-out',
@@ -127,25 +128,28 @@ async function user(at: At): Promise<{ readonly answer?: UserAnswer; readonly si
     say('left-out', `token of ${given.user.username} $${given.user.token}: no node could be reached to try it.`);
     return { answer: given.user };
   }
-  const sights = await look.userToken(given.user, urls);
-  say(sights.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`token of ${given.user.username} $${given.user.token}`, sights));
-  const accepting = sights.find(({ accepted }) => accepted);
-  const sight = accepting === undefined ? undefined : await listings(at, given.user, accepting.url);
-  if (sight === undefined) return { answer: given.user };
-  return { answer: { ...given.user, ...omitUndefined({ role: sight.role }) }, sight };
+  const results = await discovery.userToken(given.user, urls);
+  say(
+    results.every(({ accepted }) => accepted) ? 'good' : 'bad',
+    tokenLine(`token of ${given.user.username} $${given.user.token}`, results),
+  );
+  const accepting = results.find(({ accepted }) => accepted);
+  const userListing = accepting === undefined ? undefined : await readUserRoutes(context, given.user, accepting.url);
+  if (userListing === undefined) return { answer: given.user };
+  return { answer: { ...given.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
 }
 
-async function redis({ given, look, say }: At): Promise<InitAnswers['redis']> {
+async function discoverRedis({ given, discovery, say }: Context): Promise<InitAnswers['redis']> {
   if (given.redis === undefined) {
     say('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
     return undefined;
   }
-  const sight = await look.redisKeys(given.redis);
-  if (sight.problem !== undefined) say('bad', `redis $${given.redis}: ${sight.problem}`);
-  const found = proposePrefixes(sight.keys);
+  const scan = await discovery.redisKeys(given.redis);
+  if (scan.problem !== undefined) say('bad', `redis $${given.redis}: ${scan.problem}`);
+  const found = proposePrefixes(scan.keys);
   const cache = given.cachePrefix === undefined ? onePrefix('--cache-prefix', found.cache) : { prefix: given.cachePrefix };
   const response = given.responsePrefix === undefined ? onePrefix('--response-prefix', found.response) : { prefix: given.responsePrefix };
-  // A wrong prefix is worse than none: each node would be said to use another one.
+  // A wrong prefix is worse than none, because every node would then be reported as using another one.
   if (cache.prefix === undefined || response.prefix === undefined) {
     const why = [
       cache.why === undefined ? '' : `cachePrefix: ${cache.why}`,
@@ -158,55 +162,55 @@ async function redis({ given, look, say }: At): Promise<InitAnswers['redis']> {
   return { url: given.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
 }
 
-function routes(
-  { given, say, nodes }: At,
+function chooseRoutes(
+  { given, say, nodes }: Context,
   tokens: readonly TokenSight[],
   token: string | undefined,
-  one: Awaited<ReturnType<typeof user>>,
+  discoveredUser: DiscoveredUser,
 ): readonly string[] {
-  const good = nodes.filter(({ problem }) => problem === undefined);
-  const all = proposeRoutes(good, tokens, one.sight);
-  const empty = all.flatMap(({ model, isEmpty }) => (isEmpty ? model : []));
+  const reachable = nodes.filter(({ problem }) => problem === undefined);
+  const proposals = proposeRoutes(reachable, tokens, discoveredUser.listing);
+  const empty = proposals.flatMap(({ model, isEmpty }) => (isEmpty ? model : []));
   if (given.routes !== undefined) {
     for (const model of given.routes.filter((named) => empty.includes(named)))
       say('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
     return given.routes;
   }
-  const callable = all.filter(({ kind }) => isCallable(kind, token, one.answer));
+  const callable = proposals.filter(({ kind }) => isCallable(kind, token, discoveredUser.answer));
   const chosen = routesToWrite(callable);
   if (chosen.length > 0) say('good', `routes: ${chosen.join(', ')}`);
   if (empty.length > 0) say('left-out', `routes without members: ${empty.join(', ')}.`);
-  const left = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
-  if (left.length > 0)
+  const unchosen = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
+  if (unchosen.length > 0)
     say(
       'left-out',
-      `routes: ${count(left.length, 'model')} that a node lists (${left.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
+      `routes: ${count(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
     );
-  if (all.length > callable.length)
+  if (proposals.length > callable.length)
     say(
       'left-out',
-      `routes: ${count(all.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
+      `routes: ${count(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
     );
   return chosen;
 }
 
-/** Answers from looking at a cluster, nobody being asked. */
-export async function answersFromLook(given: Given, look: Look, say: Say): Promise<InitAnswers> {
-  const written = writtenNodes(given.from.join(' '));
-  const nodes = await look.nodes(written.map(({ url }) => url));
+/** Probes the cluster for `init --from`, and returns the values for its cluster file. */
+export async function answersFromLook(given: Given, discovery: Look, say: Say): Promise<InitAnswers> {
+  const entered = writtenNodes(given.from.join(' '));
+  const nodes = await discovery.nodes(entered.map(({ url }) => url));
   for (const node of nodes) say(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
   const urls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);
-  const at: At = { given, look, say, nodes, urls };
-  const { entry, upstream } = await balancer(at);
-  const tokens = await globalToken(at);
-  const one = await user(at);
+  const context: Context = { given, discovery, say, nodes, urls };
+  const { entry, upstream } = await discoverBalancer(context);
+  const tokens = await checkGlobalToken(context);
+  const discoveredUser = await discoverUser(context);
   if (given.mysql === undefined) say('left-out', 'mysql: no variable was named. Add --mysql-url-env NAME.');
-  const cache = await redis(at);
+  const cache = await discoverRedis(context);
   return {
     name: given.name ?? 'aisbf',
-    nodes: namedNodes(written, upstream),
-    ...omitUndefined({ entry, globalToken: given.globalToken, user: one.answer, mysql: given.mysql, redis: cache }),
-    tls: look.tls,
-    routes: routes(at, tokens, given.globalToken, one),
+    nodes: namedNodes(entered, upstream),
+    ...omitUndefined({ entry, globalToken: given.globalToken, user: discoveredUser.answer, mysql: given.mysql, redis: cache }),
+    tls: discovery.tls,
+    routes: chooseRoutes(context, tokens, given.globalToken, discoveredUser),
   };
 }

@@ -3,7 +3,7 @@ import { UsageError } from '../process/exit-codes.js';
 import { type InitAnswers, wordsIn } from './answers.js';
 import { nodesIn } from './node-words.js';
 
-/** Variables that `init --from-env` reads; docs/init.md lists them. Of those marked secret only the name goes into the file. */
+/** The variables that `init --from-env` reads, as `[name, description, isSecret]`. For a secret, only the name is written to the file. */
 export const INIT_VARIABLES = [
   ['AISBF_CHECK_NODES', 'addresses of the nodes, separated by commas, each with a name if wanted: north=http://10.0.0.1:17765', false],
   ['AISBF_CHECK_NAME', 'what the cluster is called; default aisbf', false],
@@ -21,39 +21,41 @@ export const INIT_VARIABLES = [
 
 type Name = (typeof INIT_VARIABLES)[number][0];
 
-/** Answers from the environment. @throws {UsageError} where it does not say enough */
+/**
+ * Reads the values for a cluster file from environment variables, which docs/init.md lists.
+ * @throws {UsageError} if a required variable is missing
+ */
 export function answersFromEnv(env: Readonly<Record<string, string | undefined>>): InitAnswers {
-  const saidBy = (name: Name): string | undefined => env[name]?.trim() || undefined;
-  const nameOf = (name: Name): string | undefined => (saidBy(name) === undefined ? undefined : name);
-  const nodes = nodesIn(saidBy('AISBF_CHECK_NODES') ?? '');
+  const readVariable = (name: Name): string | undefined => env[name]?.trim() || undefined;
+  const nameIfSet = (name: Name): string | undefined => (readVariable(name) === undefined ? undefined : name);
+  const nodes = nodesIn(readVariable('AISBF_CHECK_NODES') ?? '');
   if (nodes.length === 0) {
-    const lines = INIT_VARIABLES.map(([name, what]) => `  ${name.padEnd(28)} ${what}`).join('\n');
+    const lines = INIT_VARIABLES.map(([name, description]) => `  ${name.padEnd(28)} ${description}`).join('\n');
     throw new UsageError(`Failed to write a cluster file: AISBF_CHECK_NODES names no node. Please set it; known are:\n${lines}`);
   }
-  const [username, token] = [saidBy('AISBF_CHECK_USER'), nameOf('AISBF_CHECK_USER_TOKEN')];
+  const [username, token] = [readVariable('AISBF_CHECK_USER'), nameIfSet('AISBF_CHECK_USER_TOKEN')];
   if ((username === undefined) !== (token === undefined)) {
     throw new UsageError(
-      'Failed to write a cluster file: of AISBF_CHECK_USER and AISBF_CHECK_USER_TOKEN only one is set. Please set both, or none.',
+      'Failed to write a cluster file: only one of AISBF_CHECK_USER and AISBF_CHECK_USER_TOKEN is set. Please set both, or none.',
     );
   }
-  const [entry, upstreamHeader] = [saidBy('AISBF_CHECK_ENTRY'), saidBy('AISBF_CHECK_UPSTREAM_HEADER')];
-  const [globalToken, mysql, redis] = [nameOf('AISBF_CHECK_TOKEN'), nameOf('AISBF_CHECK_MYSQL_URL'), nameOf('AISBF_CHECK_REDIS_URL')];
-  const [cachePrefix, responsePrefix] = [saidBy('AISBF_CHECK_CACHE_PREFIX'), saidBy('AISBF_CHECK_RESPONSE_PREFIX')];
+  const [entry, upstreamHeader] = [readVariable('AISBF_CHECK_ENTRY'), readVariable('AISBF_CHECK_UPSTREAM_HEADER')];
+  const [globalToken, mysql, redis] = [
+    nameIfSet('AISBF_CHECK_TOKEN'),
+    nameIfSet('AISBF_CHECK_MYSQL_URL'),
+    nameIfSet('AISBF_CHECK_REDIS_URL'),
+  ];
+  const [cachePrefix, responsePrefix] = [readVariable('AISBF_CHECK_CACHE_PREFIX'), readVariable('AISBF_CHECK_RESPONSE_PREFIX')];
   return {
-    name: saidBy('AISBF_CHECK_NAME') ?? 'aisbf',
+    name: readVariable('AISBF_CHECK_NAME') ?? 'aisbf',
     nodes,
-    ...(entry === undefined ? {} : { entry: { url: entry, ...omitUndefined({ upstreamHeader }) } }),
-    ...omitUndefined({ globalToken }),
-    ...(username === undefined || token === undefined ? {} : { user: { username, token } }),
-    ...omitUndefined({ mysql }),
-    ...(redis === undefined
-      ? {}
-      : {
-          redis: {
-            url: redis,
-            ...omitUndefined({ cachePrefix, responsePrefix }),
-          },
-        }),
-    routes: wordsIn(saidBy('AISBF_CHECK_ROUTES') ?? ''),
+    ...omitUndefined({
+      entry: entry === undefined ? undefined : { url: entry, ...omitUndefined({ upstreamHeader }) },
+      globalToken,
+      user: username === undefined || token === undefined ? undefined : { username, token },
+      mysql,
+      redis: redis === undefined ? undefined : { url: redis, ...omitUndefined({ cachePrefix, responsePrefix }) },
+    }),
+    routes: wordsIn(readVariable('AISBF_CHECK_ROUTES') ?? ''),
   };
 }

@@ -22,16 +22,16 @@ export interface FromOptions {
   readonly routes?: string;
 }
 
-function demand(option: string, problem: string | undefined): void {
+function assertValid(option: string, problem: string | undefined): void {
   if (problem !== undefined) throw new UsageError(`Failed to read ${option}: ${problem} Please correct it.`);
 }
 
-/** A variable that was named must have a value: it is used at once. One that is usual is taken where it has one. */
-function variable(option: string, named: string | undefined, usual: string, env: Io['env']): string | undefined {
-  if (named === undefined) return (env[usual] ?? '') === '' ? undefined : usual;
-  demand(option, variableProblem(named));
+/** Returns the named environment variable, which must be set because it is used at once. Without a name, the default is used if it is set. */
+function resolveVariable(option: string, named: string | undefined, defaultName: string, env: Io['env']): string | undefined {
+  if (named === undefined) return (env[defaultName] ?? '') === '' ? undefined : defaultName;
+  assertValid(option, variableProblem(named));
   if ((env[named] ?? '') === '')
-    throw new UsageError(`Failed to read ${option}: $${named} is not set. Please set it, as it is used to look at the cluster.`);
+    throw new UsageError(`Failed to read ${option}: $${named} is not set. Please set it, as it is used to probe the cluster.`);
   return named;
 }
 
@@ -42,7 +42,7 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
       throw new UsageError('Failed to read --user-token-env: it needs the name of the user. Please add --user NAME.');
     return undefined;
   }
-  const token = variable('--user-token-env', options.userTokenEnv, 'AISBF_CHECK_USER_TOKEN', env);
+  const token = resolveVariable('--user-token-env', options.userTokenEnv, 'AISBF_CHECK_USER_TOKEN', env);
   if (token === undefined)
     throw new UsageError(
       `Failed to read --user ${user}: there is no token. Please add --user-token-env NAME, a variable with a token of ${user}.`,
@@ -50,10 +50,13 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
   return { username: user, token, ...(options.dedicatedUser ? { dedicated: true } : {}) };
 }
 
-/** Options that say how to look are for `--from`: the dialog asks for what they say. @throws {UsageError} */
+/**
+ * Rejects options that only apply with `--from`. The dialog asks for these values itself.
+ * @throws {UsageError}
+ */
 export function demandNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv, dedicatedUser, ...rest }: FromOptions): void {
   const { listUserRoutes, mysqlUrlEnv, redisUrlEnv, cachePrefix, responsePrefix, routes } = rest;
-  const looking = [
+  const fromOnlyValues = [
     name,
     entry,
     tokenEnv,
@@ -67,33 +70,43 @@ export function demandNoFromOptions({ name, entry, tokenEnv, user, userTokenEnv,
     responsePrefix,
     routes,
   ];
-  if (looking.some((value) => value !== undefined))
+  if (fromOnlyValues.some((value) => value !== undefined))
     throw new UsageError(
       'Failed to read the options: some of them need --from. Please name the nodes with --from URL..., or give none of them.',
     );
 }
 
-/** What the command line says. @throws {UsageError} */
+/**
+ * Validates the options of `init --from`, and fills in the default environment variables.
+ * @throws {UsageError} if an option is invalid
+ */
 export function givenBy(options: FromOptions, from: readonly string[], env: Io['env']): Given {
   const file = from.find((word) => /\.ya?ml$/.test(word) && !word.includes('://'));
   if (file !== undefined)
     throw new UsageError(
       `Failed to read --from: ${file} is not a valid address. Please name the file first: aisbf-check init ${file} --from URL...`,
     );
-  demand('--from', nodesProblem(from.join(' ')));
-  if (options.entry !== undefined) demand('--entry', urlProblem(options.entry));
-  if (options.routes !== undefined) demand('--routes', modelsProblem(options.routes));
-  const globalToken = variable('--token-env', options.tokenEnv, 'AISBF_CHECK_TOKEN', env);
+  assertValid('--from', nodesProblem(from.join(' ')));
+  if (options.entry !== undefined) assertValid('--entry', urlProblem(options.entry));
+  if (options.routes !== undefined) assertValid('--routes', modelsProblem(options.routes));
+  const globalToken = resolveVariable('--token-env', options.tokenEnv, 'AISBF_CHECK_TOKEN', env);
   const user = userOf(options, env);
-  const mysql = variable('--mysql-url-env', options.mysqlUrlEnv, 'AISBF_CHECK_MYSQL_URL', env);
-  const redis = variable('--redis-url-env', options.redisUrlEnv, 'AISBF_CHECK_REDIS_URL', env);
+  const mysql = resolveVariable('--mysql-url-env', options.mysqlUrlEnv, 'AISBF_CHECK_MYSQL_URL', env);
+  const redis = resolveVariable('--redis-url-env', options.redisUrlEnv, 'AISBF_CHECK_REDIS_URL', env);
   const { name, entry, cachePrefix, responsePrefix } = options;
   return {
     from,
     mayList: options.listUserRoutes === true,
-    ...omitUndefined({ name }),
-    ...(entry === undefined ? {} : { entry: entry.replace(/\/+$/, '') }),
-    ...omitUndefined({ globalToken, user, mysql, redis, cachePrefix, responsePrefix }),
-    ...(options.routes === undefined ? {} : { routes: wordsIn(options.routes) }),
+    ...omitUndefined({
+      name,
+      entry: entry?.replace(/\/+$/, ''),
+      globalToken,
+      user,
+      mysql,
+      redis,
+      cachePrefix,
+      responsePrefix,
+      routes: options.routes === undefined ? undefined : wordsIn(options.routes),
+    }),
   };
 }

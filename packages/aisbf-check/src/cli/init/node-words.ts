@@ -1,18 +1,18 @@
-/** A node as a person wrote it. */
+/** A node as it will appear in the cluster file. */
 export interface NodeAnswer {
   readonly id: string;
   readonly url: string;
-  /** What the balancer's header calls it, where that is neither id nor host:port. */
+  /** The node's name in the balancer's response header, if that is neither its id nor its `host:port`. */
   readonly upstream?: string;
 }
 
-/** One written node: `NAME=URL` or `URL`. */
+/** A node as the user entered it: `NAME=URL` or `URL`. */
 export interface WrittenNode {
   readonly id?: string;
   readonly url: string;
 }
 
-/** `http://a:1, north=http://b:2`, parted by commas or spaces. */
+/** Parses a list such as `http://a:1, north=http://b:2`, separated by commas or spaces. */
 export function writtenNodes(text: string): readonly WrittenNode[] {
   const words = text.split(/[\s,]+/).filter((word) => word !== '');
   return words.map((word) => {
@@ -22,6 +22,6 @@ export function writtenNodes(text: string): readonly WrittenNode[] {
   });
 }
 
-/** The same as nodes: one that has no name is `n1`, `n2`, ... by its place. */
+/** Parses a list of nodes, and gives each unnamed one the id `n1`, `n2`, ... by its position. */
 export const nodesIn = (text: string): readonly NodeAnswer[] =>
   writtenNodes(text).map(({ id, url }, index) => ({ id: id ?? `n${index + 1}`, url }));

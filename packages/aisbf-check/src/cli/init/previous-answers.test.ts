@@ -3,7 +3,7 @@ import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 import { earlierAnswers } from './previous-answers.js';
 
-test('what a kept file says is what was answered; routes and what was seen are looked for anew', () => {
+test('restores the answers from a partial file, without routes and discovered values', () => {
   const answers: InitAnswers = {
     name: 'shop: "the" one',
     nodes: [{ id: 'north', url: 'http://a' }],
@@ -18,7 +18,7 @@ test('what a kept file says is what was answered; routes and what was seen are l
   expect(earlierAnswers(clusterText(seen, 's'))).toEqual(answers);
 });
 
-test('a file that was edited into something else proposes nothing', () => {
+test('ignores a partial file that is no longer valid', () => {
   expect(earlierAnswers('nodes: [')).toBeUndefined();
   expect(earlierAnswers('nodes: []')).toBeUndefined();
 });

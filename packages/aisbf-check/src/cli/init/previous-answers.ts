@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 
-const said = z.looseObject({
+const partialFileSchema = z.looseObject({
   name: z.string(),
   nodes: z.array(z.looseObject({ id: z.string(), url: z.string() })).min(1),
   entry: z.looseObject({ url: z.string() }).optional(),
@@ -14,16 +14,16 @@ const said = z.looseObject({
 
 const variableIn = (text: string | undefined): string | undefined => /^\$\{(\w+)\}$/.exec(text ?? '')?.[1];
 
-/** What an earlier dialog was told before it was ended, from the file that kept it; undefined where that says nothing of use. */
+/** Restores the answers of an interrupted `init` dialog from the partial cluster file that it saved. Returns undefined if that is unusable. */
 export function earlierAnswers(text: string): InitAnswers | undefined {
   let document: unknown;
   try {
     document = parse(text);
   } catch {
-    // Somebody edited it. It is only what is proposed.
+    // The file was edited by hand. It only supplies initial values, so the dialog can start without it.
     return undefined;
   }
-  const { data } = said.safeParse(document);
+  const { data } = partialFileSchema.safeParse(document);
   if (data === undefined) return undefined;
   const { name, nodes, entry, identities = [] } = data;
   const globalToken = variableIn(identities.find(({ kind }) => kind === 'global')?.token);
@@ -34,18 +34,13 @@ export function earlierAnswers(text: string): InitAnswers | undefined {
   return {
     name,
     nodes: nodes.map(({ id, url }) => ({ id, url })),
-    ...(entry === undefined ? {} : { entry: { url: entry.url } }),
-    ...omitUndefined({ globalToken }),
-    ...(user?.username === undefined || userToken === undefined ? {} : { user: { username: user.username, token: userToken } }),
-    ...omitUndefined({ mysql }),
-    ...(redis === undefined
-      ? {}
-      : {
-          redis: {
-            url: redis,
-            ...omitUndefined({ cachePrefix, responsePrefix }),
-          },
-        }),
+    ...omitUndefined({
+      entry: entry && { url: entry.url },
+      globalToken,
+      user: user?.username === undefined || userToken === undefined ? undefined : { username: user.username, token: userToken },
+      mysql,
+      redis: redis === undefined ? undefined : { url: redis, ...omitUndefined({ cachePrefix, responsePrefix }) },
+    }),
     routes: [],
   };
 }

@@ -50,7 +50,7 @@ test('several addresses must differ, and so must their names', () => {
   expect(idsProblem(['a b'])).toMatch(/not a node id/);
 });
 
-test('a secret is no name of a variable, and is not repeated', () => {
+test('rejects a secret as a variable name without quoting it', () => {
   expect(variableProblem('sk-live-771!')).toMatch(/not the secret/);
   expect(variableProblem('sk-live-771!')).not.toContain('771');
   expect(variableProblem('OPS_TOKEN')).toBeUndefined();
@@ -58,7 +58,7 @@ test('a secret is no name of a variable, and is not repeated', () => {
   expect(modelsProblem('autoselect:x, nonsense')).toMatch(/nonsense is not a model/);
 });
 
-test('ids: as written, else what the balancer calls the nodes, else host names, else numbers', () => {
+test('prefers entered ids, then balancer names, then host names, then numbers', () => {
   const nodes = [{ url: 'http://eins.lan:1' }, { url: 'http://zwei.lan:1' }];
   expect(proposeIds(nodes, new Map())).toEqual(['eins', 'zwei']);
   const called = new Map([
@@ -70,14 +70,14 @@ test('ids: as written, else what the balancer calls the nodes, else host names, 
   expect(proposeIds([{ id: 'n2', url: 'http://10.0.0.1:1' }, { url: 'http://10.0.0.2:1' }], new Map())).toEqual(['n2', 'node-2']);
 });
 
-test('the header is found by its values: addresses of the nodes, whatever its name', () => {
+test('finds a header of any name whose values are node addresses', () => {
   const [best] = proposeUpstream([A, B], through('x-blah', ['10.0.0.1:8000', '10.0.0.2:8000', '10.0.0.1:8000']));
   expect(best?.header).toBe('x-blah');
   expect(best && isSettled(best)).toBe(true);
   expect(upstreamValue({ id: 'n1', url: A.url }, '10.0.0.1:8000')).toBeUndefined();
 });
 
-test('a value is found to be a node by what its name resolves to, by its own header, and by the address it gives itself', () => {
+test('matches a value to a node by resolved address, by its own header or by its redirect', () => {
   const named = [node('http://a.lan', { addresses: ['10.1.1.1:80'] }), node('http://b.lan', { addresses: ['10.1.1.2:80'] })];
   expect(proposeUpstream(named, through('x-up', ['10.1.1.2:80', '10.1.1.1:80']))[0]?.nodeOf.get('10.1.1.2:80')).toBe('http://b.lan');
   const own = [node('http://10.0.0.1:1', { headers: { 'x-node': 'blue' } }), node('http://10.0.0.2:1', { headers: { 'x-node': 'green' } })];
@@ -101,7 +101,7 @@ test('after a failover the last of several upstreams responded', () => {
   expect(best?.values).toEqual(['10.0.0.2:8000', '10.0.0.1:8000']);
 });
 
-test('ids of requests, constants and clocks name no node; unknown values that repeat are proposed, not settled', () => {
+test('ignores request ids, constants and timestamps, and proposes repeating values as unmatched', () => {
   expect(proposeUpstream([A, B], through('x-served', ['same', 'same', 'same']))).toEqual([]);
   expect(proposeUpstream([A, B], [])).toEqual([]);
   const [unknown] = proposeUpstream([A, B], through('x-up', ['blue', 'green', 'blue']));
@@ -109,7 +109,7 @@ test('ids of requests, constants and clocks name no node; unknown values that re
   expect(unknown && isSettled(unknown)).toBe(false);
 });
 
-test('an address that both nodes give as their own tells nothing', () => {
+test('does not match by a redirect address that two nodes share', () => {
   const same = [node('http://10.0.0.1:1', { ownAddress: 'ai.test' }), node('http://10.0.0.2:1', { ownAddress: 'ai.test' })];
   const [best] = proposeUpstream(same, through('x-up', ['one', 'two', 'one'], ['ai.test', 'ai.test', 'ai.test']));
   expect(best?.nodeOf.size).toBe(0);
@@ -130,7 +130,7 @@ test('routes: autoselects before rotations before models, each with the number o
   expect(routesToWrite(proposals.slice(3))).toEqual(['p/m']);
 });
 
-test('role: admin where the node shows what is global; user only where there is something global to hide', () => {
+test('infers admin from visible global routes, and user only if the node has some', () => {
   expect(proposeRole({ routes: [], role: 'admin' }, A)).toBe('admin');
   expect(proposeRole({ routes: [], role: 'user' }, { ...A, rotations: ['r'] })).toBe('user');
   expect(proposeRole({ routes: [], role: 'user' }, A)).toBeUndefined();
@@ -148,7 +148,7 @@ test('prefixes are what precedes the names that AISBF itself writes', () => {
   expect(proposePrefixes(keys)).toEqual({ cache: ['aisbf:prod:', 'aisbf:'], response: ['aisbf:prod:response:'] });
 });
 
-test('a prefix is settled only where keys show exactly one', () => {
+test('chooses a prefix only if the keys show exactly one', () => {
   expect(onePrefix('--cache-prefix', ['a:'])).toEqual({ prefix: 'a:' });
   expect(onePrefix('--cache-prefix', ['a:', 'b:'])).toEqual({ why: 'keys show a: and b:, so add --cache-prefix PREFIX' });
   expect(onePrefix('--cache-prefix', []).why).toContain('no key shows it');

@@ -3,28 +3,28 @@ import type { WrittenNode } from './node-words.js';
 
 const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
-const allDiffer = (names: readonly (string | undefined)[]): names is readonly string[] =>
+const areValidUniqueIds = (names: readonly (string | undefined)[]): names is readonly string[] =>
   names.every((name) => name !== undefined && /^[\w.-]+$/.test(name)) && new Set(names).size === names.length;
 
-/** First label of a host name, where it is a name. */
+/** Returns the first label of the host name, or undefined for an IP address or `localhost`. */
 function labelOf(url: string): string | undefined {
   const host = hostOf(url);
   return isIP(host) === 0 && host !== 'localhost' ? host.split('.')[0] : undefined;
 }
 
 /**
- * An id for each node: the one that was written, else what the balancer calls it (where that is a short name for every node), else the
- * first label of its host name, else `n1`, `n2`, ...
+ * Proposes an id for each node. In order of preference, it uses the id that the user entered, the balancer's name for the node (if every
+ * node has a short one), the first label of its host name, or `n1`, `n2`, ...
  */
 export function proposeIds(nodes: readonly WrittenNode[], calledByBalancer: ReadonlyMap<string, string>): readonly string[] {
-  const called = nodes.map(({ url }) => {
+  const balancerNames = nodes.map(({ url }) => {
     const name = calledByBalancer.get(url);
     return name !== undefined && /^[A-Za-z][\w-]*$/.test(name) ? name : undefined;
   });
   const labels = nodes.map(({ url }) => labelOf(url));
-  const own = nodes.map((_, index) => `n${index + 1}`);
-  const chosen = [called, labels].find(allDiffer) ?? own;
+  const numberedIds = nodes.map((_, index) => `n${index + 1}`);
+  const chosen = [balancerNames, labels].find(areValidUniqueIds) ?? numberedIds;
   const ids = nodes.map(({ id }, index) => id ?? chosen[index] ?? `n${index + 1}`);
-  // A written id may be what another node would have been called.
-  return allDiffer(ids) ? ids : nodes.map(({ id }, index) => id ?? `node-${index + 1}`);
+  // An entered id may clash with the id proposed for another node.
+  return areValidUniqueIds(ids) ? ids : nodes.map(({ id }, index) => id ?? `node-${index + 1}`);
 }

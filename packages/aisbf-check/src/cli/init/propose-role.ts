@@ -1,6 +1,9 @@
 import type { NodeSight, UserSight } from './discovery/observations.js';
 
-/** The role that a node admits: it shows what is global to the role admin only, so a node that has nothing global shows nothing. */
+/**
+ * Infers a user's role from the routes that a node lists for that user. Only admins see global routes, so seeing none proves the role
+ * `user` only if the node has global routes.
+ */
 export function proposeRole({ problem, role }: UserSight, node: NodeSight | undefined): UserSight['role'] {
   if (problem !== undefined || role === undefined) return undefined;
   if (role === 'admin') return 'admin';

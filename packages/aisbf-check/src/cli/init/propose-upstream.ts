@@ -3,14 +3,14 @@ import type { BalancerSight, NodeSight } from './discovery/observations.js';
 /** A response header of the balancer that may name the node. */
 export interface UpstreamProposal {
   readonly header: string;
-  /** Its different values, in the order in which they came. */
+  /** The distinct values of the header, in the order in which they were received. */
   readonly values: readonly string[];
-  /** Value -> URL of the node, as far as that could be seen. */
+  /** Maps each value that could be matched to the URL of its node. */
   readonly nodeOf: ReadonlyMap<string, string>;
 }
 
-/** They differ from response to response, or are the same for all, for reasons of their own. */
-const NEVER: ReadonlySet<string> = new Set([
+/** These standard headers never identify a node. */
+const IGNORED_HEADERS: ReadonlySet<string> = new Set([
   'date',
   'age',
   'etag',
@@ -25,10 +25,10 @@ const NEVER: ReadonlySet<string> = new Set([
   'transfer-encoding',
 ]);
 
-/** After a failover nginx lists all that it tried: the last one responded. */
+/** After a failover, nginx lists every upstream that it tried. The last one is the one that responded. */
 const lastOf = (value: string): string => value.split(',').at(-1)?.trim() ?? value;
 
-/** Everything a balancer could call this node by, but for the name that a person gives it. */
+/** Returns the names and addresses that a balancer could use for this node, apart from a custom name. */
 function namesOf({ url, addresses, ownAddress }: NodeSight): readonly string[] {
   const { host, hostname, port, protocol } = new URL(url);
   const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
@@ -43,64 +43,68 @@ function namesOf({ url, addresses, ownAddress }: NodeSight): readonly string[] {
   ];
 }
 
-/** The one node that something is true of; undefined where it is true of none, or of several. */
-function onlyOne(nodes: readonly NodeSight[], is: (node: NodeSight) => boolean): string | undefined {
-  const fitting = nodes.filter(is);
-  return fitting.length === 1 ? fitting[0]?.url : undefined;
+/** Returns the URL of the node that matches, or undefined unless exactly one does. */
+function findUniqueNode(nodes: readonly NodeSight[], matches: (node: NodeSight) => boolean): string | undefined {
+  const matching = nodes.filter(matches);
+  return matching.length === 1 ? matching[0]?.url : undefined;
 }
 
-/** Which node a value is: by its name, by the same header of the node's own, or by the address that the node itself gave with it. */
-function nodeBehind(header: string, value: string, nodes: readonly NodeSight[], answers: readonly BalancerSight[]): string | undefined {
-  const said = new Set(answers.filter(({ headers }) => lastOf(headers[header] ?? '') === value).map(({ ownAddress }) => ownAddress));
-  const [own] = said;
+/** Finds the node for a header value: by its names, by the same header in its direct response, or by the address in its redirect. */
+function nodeBehind(header: string, value: string, nodes: readonly NodeSight[], responses: readonly BalancerSight[]): string | undefined {
+  const redirectAddresses = new Set(
+    responses.filter(({ headers }) => lastOf(headers[header] ?? '') === value).map(({ ownAddress }) => ownAddress),
+  );
+  const [redirectAddress] = redirectAddresses;
   return (
-    onlyOne(nodes, (node) => namesOf(node).includes(value)) ??
-    onlyOne(nodes, ({ headers }) => headers[header] === value) ??
-    (said.size === 1 && own !== undefined ? onlyOne(nodes, ({ ownAddress }) => ownAddress === own) : undefined)
+    findUniqueNode(nodes, (node) => namesOf(node).includes(value)) ??
+    findUniqueNode(nodes, ({ headers }) => headers[header] === value) ??
+    (redirectAddresses.size === 1 && redirectAddress !== undefined
+      ? findUniqueNode(nodes, ({ ownAddress }) => ownAddress === redirectAddress)
+      : undefined)
   );
 }
 
-function proposal(header: string, nodes: readonly NodeSight[], answers: readonly BalancerSight[]): UpstreamProposal | undefined {
-  const all = answers.map(({ headers }) => headers[header]);
-  if (all.some((value) => value === undefined || value === '')) return undefined;
-  const values = [...new Set(all.map((value) => lastOf(value ?? '')))];
-  // As many values as responses is a request id or a clock, unless each is a node.
+function evaluateHeader(header: string, nodes: readonly NodeSight[], responses: readonly BalancerSight[]): UpstreamProposal | undefined {
+  const rawValues = responses.map(({ headers }) => headers[header]);
+  if (rawValues.some((value) => value === undefined || value === '')) return undefined;
+  const values = [...new Set(rawValues.map((value) => lastOf(value ?? '')))];
+  // A header with more values than there are nodes is a request id or a timestamp.
   if (values.length > nodes.length) return undefined;
   const nodeOf = new Map(
     values.flatMap((value): [string, string][] => {
-      const url = nodeBehind(header, value, nodes, answers);
+      const url = nodeBehind(header, value, nodes, responses);
       return url === undefined ? [] : [[value, url]];
     }),
   );
-  // Two values for one node are no names of nodes.
+  // A header that has two values for one node does not name nodes.
   if (new Set(nodeOf.values()).size < nodeOf.size) return undefined;
-  // One value that is nobody's name may be anything: the balancer's own, a release, a region.
-  if (nodeOf.size === 0 && (values.length < 2 || values.length === answers.length)) return undefined;
+  // If no value matches a node, a constant may be the balancer's name, a release or a region, and values that never repeat may be ids.
+  if (nodeOf.size === 0 && (values.length < 2 || values.length === responses.length)) return undefined;
   return { header, values, nodeOf };
 }
 
-const TELLING = /upstream|backend|served|server|node|host|pod/i;
+const SUGGESTIVE_NAME = /upstream|backend|served|server|node|host|pod/i;
 
 /**
- * Headers by which the balancer's responses may name the node, the likeliest first: most nodes recognised, then a name that says so.
- * They are found by comparing its responses with each other and with the nodes' own, so nothing is taken from a list of products.
+ * Finds the response headers in which the balancer may name the node, by comparing its responses with each other and with the nodes' own.
+ * It needs no list of balancer products. Headers that identify more nodes come first, then those with a suggestive name.
  */
-export function proposeUpstream(nodes: readonly NodeSight[], answers: readonly BalancerSight[]): readonly UpstreamProposal[] {
-  const good = answers.filter(({ problem }) => problem === undefined);
-  const headers = Object.keys(good[0]?.headers ?? {}).filter((name) => !NEVER.has(name));
+export function proposeUpstream(nodes: readonly NodeSight[], responses: readonly BalancerSight[]): readonly UpstreamProposal[] {
+  const successful = responses.filter(({ problem }) => problem === undefined);
+  const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
   return headers
-    .flatMap((header) => proposal(header, nodes, good) ?? [])
-    .sort((a, b) => b.nodeOf.size - a.nodeOf.size || Number(TELLING.test(b.header)) - Number(TELLING.test(a.header)));
+    .flatMap((header) => evaluateHeader(header, nodes, successful) ?? [])
+    .sort((a, b) => b.nodeOf.size - a.nodeOf.size || Number(SUGGESTIVE_NAME.test(b.header)) - Number(SUGGESTIVE_NAME.test(a.header)));
 }
 
-/** Every value is known to be one node. */
+/** Returns true if every value of the header was matched to a node. */
 export const isSettled = ({ values, nodeOf }: UpstreamProposal): boolean => values.every((value) => nodeOf.has(value));
 
-/** Node by node what the balancer calls it. */
+/** Maps the URL of each node to the balancer's name for it. */
 export const calledByBalancer = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
   new Map([...nodeOf].map(([value, url]) => [url, value]));
 
-/** What must be written as `upstream` of a node: nothing where the value is its id, host or host:port, by which it is known anyway. */
+/** Returns the `upstream` key to write for a node. None is needed if the value is its id, host or `host:port`, which match by default. */
 export function upstreamValue(node: { readonly id: string; readonly url: string }, value: string | undefined): string | undefined {
   if (value === undefined || value === node.id) return undefined;
   const { host, hostname, port, protocol } = new URL(node.url);

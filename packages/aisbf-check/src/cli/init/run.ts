@@ -34,9 +34,9 @@ const isSetIn =
   (name: string): boolean =>
     (env[name] ?? '') !== '';
 
-/** Asks a person in a terminal; what was entered outlives whatever ends it. @returns nothing where the person ended it */
-async function askPerson(
-  { file: path, caFiles, ...proxied }: LookOptions,
+/** Runs the dialog in a terminal. If it is cancelled or fails, the answers so far are saved. Returns undefined after Ctrl-C. */
+async function askInTerminal(
+  { file: path, caFiles, ...proxySetting }: LookOptions,
   io: Io,
   finish: (answers: InitAnswers) => Promise<void>,
 ): Promise<InitAnswers | undefined> {
@@ -53,7 +53,7 @@ async function askPerson(
   const controller = new AbortController();
   const onSignal = () => controller.abort();
   process.once('SIGINT', onSignal);
-  let kept: InitAnswers | undefined;
+  let answersSoFar: InitAnswers | undefined;
   try {
     intro('aisbf-check init: write a cluster file', { output: process.stderr });
     const dialog = clackDialog(process.stderr, controller.signal);
@@ -61,22 +61,22 @@ async function askPerson(
     const earlier = await readPartial(path);
     if (earlier !== undefined)
       dialog.say('info', `${shortPath(partialPath(path), io.cwd)} has the values of an earlier dialog; they are filled in.`);
-    const asking = {
+    const context = {
       dialog,
       ...omitUndefined({ earlier }),
-      look: lookAt(io.env, controller.signal, { file: path, caFiles, ...proxied }),
+      discovery: lookAt(io.env, controller.signal, { file: path, caFiles, ...proxySetting }),
       isSet: isSetIn(io.env),
       problemOf: (answers: InitAnswers) => problemOf(answers, io.env, path),
     };
-    const told = await journey(asking, (now) => {
-      kept = { ...now, ...proxied };
+    const entered = await journey(context, (current) => {
+      answersSoFar = { ...current, ...proxySetting };
     });
-    const answers = { ...told, ...proxied };
+    const answers = { ...entered, ...proxySetting };
     await finish(answers);
     if (earlier !== undefined) await dropPartial(path);
     return answers;
   } catch (error) {
-    const saved = kept === undefined ? undefined : await keepPartial(path, kept, io);
+    const saved = answersSoFar === undefined ? undefined : await keepPartial(path, answersSoFar, io);
     if (!(error instanceof Cancelled)) {
       if (saved !== undefined) io.stderr.write(`${saved}\n`);
       throw error;
@@ -89,51 +89,53 @@ async function askPerson(
   }
 }
 
-/** Looks at the cluster that the command line names. */
-async function look(options: InitOptions, from: readonly string[], looking: LookOptions, io: Io): Promise<InitAnswers> {
+/** Probes the nodes that `--from` names. */
+async function discoverAnswers(options: InitOptions, from: readonly string[], discoveryOptions: LookOptions, io: Io): Promise<InitAnswers> {
   const given = givenBy(options, from, io.env);
   using interrupt = onInterrupt(io.stderr);
   const say: Say = (kind, text) => void io.stderr.write(terminalText(`${MARK[kind]} ${kind === 'left-out' ? 'skipped: ' : ''}${text}\n`));
-  return answersFromLook(given, lookAt(io.env, interrupt.signal, looking), say);
+  return answersFromLook(given, lookAt(io.env, interrupt.signal, discoveryOptions), say);
 }
 
-/** The command to run next on that file. */
+/** Returns the command line that runs a command on the new file. */
 const nextCommand = (command: string, file: string): string =>
   `aisbf-check ${command}${file === 'aisbf-check.yaml' ? '' : ` --cluster ${file}`}`;
 
-/** Says that the file is there, and what comes next. @returns whether all variables that it names are set, so that it can be used at once */
-function sayWritten(path: string, file: string, answers: InitAnswers, io: Io, next: string): boolean {
+/** Prints the path of the new file and the next step. Returns true if all variables that the file refers to are set. */
+function announceFile(path: string, file: string, answers: InitAnswers, io: Io, next: string): boolean {
   const unset = variablesOf(answers).filter((name) => !isSetIn(io.env)(name));
-  const first = unset.length === 0 ? next : `Set ${unset.join(', ')} first. Next: ${nextCommand('doctor', file)}`;
-  io.stderr.write(`Wrote ${shortPath(path, io.cwd)}. ${first}\n`);
+  const nextStep = unset.length === 0 ? next : `Set ${unset.join(', ')} first. Next: ${nextCommand('doctor', file)}`;
+  io.stderr.write(`Wrote ${shortPath(path, io.cwd)}. ${nextStep}\n`);
   return unset.length === 0;
 }
 
-/** Says what was written and what `doctor` finds; without the variables that the file names it can find nothing. */
-async function examine(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
-  if (!sayWritten(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`)) return io.end(0);
+/** Announces the new file and runs `doctor` on it, unless some of its variables are not set yet. */
+async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
+  if (!announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`)) return io.end(0);
   await doctor({ cluster: path, lab: false }, io);
   io.stderr.write(`Next: ${nextCommand('diagnose', file)} (reads only; --allow spends sends completions as well)\n`);
 }
 
-/** The proxy to look through and to write into the file. @throws {ProxyOptionError} before anything is asked */
-function proxiedBy({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
+/** Returns the proxy for the probes and the file. It is validated here, so that a `ProxyOptionError` comes before the first question. */
+function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
   if (proxy === undefined || proxy === NO_PROXY_AT_ALL) return {};
   saidProxy(proxy, io.env);
   return { proxy };
 }
 
-async function answersFor(options: InitOptions, looking: LookOptions, io: Io): Promise<InitAnswers> {
-  const { caFiles, proxy } = looking;
-  const answers = options.fromEnv ? withCaFile(answersFromEnv(io.env), caFiles) : await look(options, options.from ?? [], looking, io);
+async function answersFor(options: InitOptions, discoveryOptions: LookOptions, io: Io): Promise<InitAnswers> {
+  const { caFiles, proxy } = discoveryOptions;
+  const answers = options.fromEnv
+    ? withCaFile(answersFromEnv(io.env), caFiles)
+    : await discoverAnswers(options, options.from ?? [], discoveryOptions, io);
   return proxy === undefined ? answers : { ...answers, proxy };
 }
 
-/** Writes a cluster file that loads; what is there is kept, unless forced. But for `--from-env` it ends as `doctor` does on that file. */
+/** Runs `init`: writes a valid cluster file, and overwrites one only with `--force`. Except with `--from-env`, it exits as `doctor` does. */
 export async function init(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;
-  const looking = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxiedBy(options, io) };
+  const discoveryOptions = { file: path, caFiles: await readCaFiles(options.ca ?? [], path, io.cwd), ...proxySettingOf(options, io) };
   await demandWritable(path, force, io);
   if (options.suite) await demandWritable(suitePath(path, io.cwd), force, io);
   const write = async (answers: InitAnswers): Promise<void> => {
@@ -142,12 +144,12 @@ export async function init(file: string, options: InitOptions, io: Io): Promise<
   };
   if (!options.fromEnv && options.from === undefined) {
     demandNoFromOptions(options);
-    const answers = await askPerson(looking, io, write);
-    return answers === undefined ? undefined : examine(path, file, answers, io);
+    const answers = await askInTerminal(discoveryOptions, io, write);
+    return answers === undefined ? undefined : announceAndRunDoctor(path, file, answers, io);
   }
-  const answers = await answersFor(options, looking, io);
+  const answers = await answersFor(options, discoveryOptions, io);
   await write(answers);
-  if (!options.fromEnv) return examine(path, file, answers, io);
-  sayWritten(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
+  if (!options.fromEnv) return announceAndRunDoctor(path, file, answers, io);
+  announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
   io.end(0);
 }

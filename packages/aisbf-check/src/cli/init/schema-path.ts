@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { packageFolder } from '../../model/package-info.js';
 
-/** The path by which an editor finds a shipped JSON Schema from a file in this folder. */
+/** Returns the path of a bundled JSON Schema relative to a folder, for the editor hint at the top of a YAML file. */
 export function schemaFrom(folder: string, name: 'cluster' | 'specs'): string {
   const file = `schema/${name}.schema.json`;
   // The real path of the package may hold its version, as with pnpm, so the link in node_modules is better.

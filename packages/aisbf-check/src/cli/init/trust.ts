@@ -6,7 +6,7 @@ import type { TlsAnswer } from './answers.js';
 
 /** How `init` connects to one https address. */
 export interface Trust {
-  /** The settings for the cluster file. Undefined if the address needs none, or none helps. */
+  /** The TLS settings for the cluster file. Undefined if the address needs none, or if none would help. */
   readonly tls?: TlsAnswer;
   /** Why its certificate is still not accepted, and what to do. */
   readonly problem?: string;
@@ -24,13 +24,13 @@ export async function handshakeWith(cluster: Cluster, signal: AbortSignal): Prom
 
 const isSelfSigned = ({ subject, issuer }: Certificate): boolean => subject === issuer;
 
-/** A name that the certificate is valid for; it may begin with a wildcard. */
+/** Returns a name that the certificate is valid for. It may begin with a wildcard. */
 function validName({ altNames, subject }: Certificate): string | undefined {
   const names = altNames.flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? []);
   return names.find((candidate) => isIP(candidate) === 0) ?? names[0] ?? /(?:^|, )CN=([^,]+)/.exec(subject)?.[1];
 }
 
-/** The settings for a certificate whose chain is trusted. */
+/** Returns the settings for a certificate whose chain is trusted, and handles a host name that does not match it. */
 function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsResponse): Trust {
   const [certificate] = chain;
   const settings = tls.ca === undefined ? {} : { tls };
@@ -52,7 +52,7 @@ function whyUntrusted({ chain: [certificate], untrusted }: TlsResponse, hasCaFil
   return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${again} --ca FILE.`;
 }
 
-/** Finds the settings with which an address is trusted: the first of the files that fits, else the authorities of this machine. */
+/** Finds the TLS settings under which an address is trusted. It tries each file of `--ca`, then the authorities of this machine. */
 export async function findTrust(handshake: Handshake, caFiles: readonly string[]): Promise<Trust> {
   let response: TlsResponse | undefined;
   for (const tls of [...caFiles.map((ca) => ({ ca })), {}]) {
@@ -61,6 +61,6 @@ export async function findTrust(handshake: Handshake, caFiles: readonly string[]
     if (response.untrusted === undefined) return withServerName(tls, response);
   }
   if (response !== undefined) return { problem: whyUntrusted(response, caFiles.length > 0) };
-  // A server that is down cannot show which file fits it, so only a single file is assumed to.
+  // A server that is down cannot show which file fits it, so a file is assumed only if there is exactly one.
   return caFiles.length === 1 && caFiles[0] !== undefined ? { tls: { ca: caFiles[0] } } : {};
 }

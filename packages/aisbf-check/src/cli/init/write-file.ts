@@ -13,9 +13,12 @@ import { earlierAnswers } from './previous-answers.js';
 import { schemaFrom } from './schema-path.js';
 import { specsFolderFor, writeFirstSpec } from './write-specs.js';
 
-const why = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
+const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
-/** Before anything is asked: what was entered must have somewhere to go. @throws {UsageError} */
+/**
+ * Checks that the cluster file can be written. Call it before the dialog, so that the user's answers are not wasted.
+ * @throws {UsageError}
+ */
 export async function demandWritable(path: string, force: boolean, { cwd }: Io): Promise<void> {
   const name = shortPath(path, cwd);
   if (existsSync(path) && !force) {
@@ -24,14 +27,14 @@ export async function demandWritable(path: string, force: boolean, { cwd }: Io):
   try {
     await access(existsSync(path) ? path : dirname(path), constants.W_OK);
   } catch (cause) {
-    throw new UsageError(`Failed to write ${name}: ${why(cause)}. Please name a file that can be written.`, { cause });
+    throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please name a file that can be written.`, { cause });
   }
 }
 
 /**
- * Writes a cluster file that loads, and a first spec for it.
- * @throws {ClusterFileError} what any command would say of it; then nothing is written
- * @throws {UsageError} where it cannot be written
+ * Validates and writes the cluster file of `init`, with a first spec beside it.
+ * @throws {ClusterFileError} if the file would be invalid; nothing is written then
+ * @throws {UsageError} if it cannot be written
  */
 export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
   const specsFolder = await specsFolderFor(path);
@@ -41,33 +44,35 @@ export async function writeClusterFile(path: string, answers: InitAnswers, force
   try {
     await writeFile(path, text, { flag: force ? 'w' : 'wx' });
   } catch (cause) {
-    throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${why(cause)}. Please name a file that can be written.`, { cause });
+    throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${messageOf(cause)}. Please name a file that can be written.`, {
+      cause,
+    });
   }
 }
 
-/** `aisbf-check.partial.yaml` beside `aisbf-check.yaml`. */
+/** Returns the path that holds the answers of an interrupted dialog: `aisbf-check.partial.yaml` for `aisbf-check.yaml`. */
 export function partialPath(path: string): string {
   const { dir, name, ext } = parse(path);
   return join(dir, `${name}.partial${ext}`);
 }
 
-/** Keeps what was entered before the end came: in a file of its own, else on stderr. @returns what to tell the person */
+/** Saves the answers of an interrupted dialog, and returns a message for the user. If saving fails, the message contains the answers. */
 export async function keepPartial(path: string, answers: InitAnswers, io: Io): Promise<string> {
   const text = runnable(clusterText(answers, schemaFrom(dirname(path), 'cluster')));
-  const to = partialPath(path);
+  const partialFile = partialPath(path);
   try {
-    await writeFile(to, text);
-    return `What you entered is kept in ${shortPath(to, io.cwd)}, a cluster file without the rest. Run init again to go on from there, or complete it by hand and rename it.`;
+    await writeFile(partialFile, text);
+    return `What you entered is kept in ${shortPath(partialFile, io.cwd)}, a cluster file without the rest. Run init again to go on from there, or complete it by hand and rename it.`;
   } catch {
     return `What you entered, as a cluster file without the rest:\n\n${text}`;
   }
 }
 
-/** What an earlier dialog kept for this file. */
+/** Reads the answers that an interrupted dialog saved for this file. */
 export async function readPartial(path: string): Promise<InitAnswers | undefined> {
   const text = await readConfigurationText(partialPath(path)).catch(() => undefined);
   return text === undefined ? undefined : earlierAnswers(text);
 }
 
-/** The whole file is there, so what an earlier dialog kept is no longer needed. */
+/** Removes the saved answers once the complete file is written. */
 export const dropPartial = (path: string): Promise<void> => rm(partialPath(path), { force: true });

@@ -20,7 +20,7 @@ async function holdsOnlySpecs(folder: string): Promise<boolean> {
   return statSync(folder).isDirectory() && (await Promise.all(filesOfEntry('.', folder).map(looksLikeSpecFile))).every(Boolean);
 }
 
-/** The folder of specs that a new cluster file names. It is undefined if no folder is free, or if the file is a device such as /dev/stdout. */
+/** Chooses the specs folder for a new cluster file. Returns undefined if no folder is free, or the file is a device such as /dev/stdout. */
 export async function specsFolderFor(clusterFile: string): Promise<string | undefined> {
   if (existsSync(clusterFile) && !statSync(clusterFile).isFile()) return undefined;
   for (const folder of FOLDERS) if (await holdsOnlySpecs(join(dirname(clusterFile), folder))) return folder;

@@ -13,13 +13,13 @@ const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
 const FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
 const SPENDS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
 
-/** Whether the project has a configuration that `init` did not write. A new one would replace it or hide it. */
+/** Returns true if the project has a Vitest or Vite configuration that `init` did not write. A new one would replace it or hide it. */
 const hasOtherConfig = (cwd: string): boolean =>
   CONFIG_NAMES.filter((name) => existsSync(join(cwd, name))).some(
     (name) => name !== CONFIG || !readFileSync(join(cwd, name), 'utf8').startsWith(FIRST_LINE),
   );
 
-/** The file that makes Vitest run the specs: a configuration with the plugin, or a test file if the project has a configuration already. */
+/** Returns the file that makes Vitest run the specs: a configuration with the plugin, or a test file if a configuration already exists. */
 export const suitePath = (clusterFile: string, cwd: string): string =>
   hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, CONFIG);
 
@@ -37,10 +37,13 @@ ${SPENDS_HINT}
 await clusterTests({ ${cluster}names: 'sentence' });
 `;
 
-/** Writes the Vitest suite of a cluster file. It only reads: spending is for its owner to allow. @throws {UsageError} */
+/**
+ * Writes the file for `init --suite`, which runs the cluster's specs as Vitest tests. The suite only reads until its owner allows more.
+ * @throws {UsageError} if the file cannot be written
+ */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
-  // The default file is not named, so that a lab can put its own in its place.
+  // The default file is not named, so that a lab can substitute its own cluster file.
   const cluster = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
   const path = suitePath(clusterFile, io.cwd);
   const isConfig = path.endsWith(CONFIG);
@@ -50,6 +53,6 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   } catch (cause) {
     throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }
-  const why = isConfig ? '' : ', and left your Vitest configuration as it is';
-  io.stderr.write(`Wrote ${name}${why}. Run it with: npx vitest run\n`);
+  const note = isConfig ? '' : ', and left your Vitest configuration as it is';
+  io.stderr.write(`Wrote ${name}${note}. Run it with: npx vitest run\n`);
 }

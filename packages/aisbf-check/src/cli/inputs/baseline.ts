@@ -10,51 +10,52 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { readNamedRecord } from './named-record.js';
 
-/** The word for the newest run of this cluster in `reports` that ended with 0. */
+/** This value of `--baseline` selects the cluster's newest run in `reports` that exited 0. */
 const LAST_GREEN = 'last-green';
 
-/** Runs of this cluster that are judged for it, newest first. */
-const MAX_RUNS = 50;
+/** The search for the last green run evaluates at most this many records. */
+const MAX_SEARCHED_RUNS = 50;
 
-/** A run that is about to be compared. */
+/** The run that will be compared with the baseline. */
 export interface Compared {
   readonly cluster: Cluster;
-  /** By which both are judged. */
+  /** The checks that evaluate both this run and the baseline. */
   readonly checks: readonly Check[];
-  /** All that the cluster has. */
+  /** All checks of the cluster, including those that this run skips. */
   readonly known: readonly Check[];
   readonly narrowedTo: Narrowed;
 }
 
-const judged = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
+const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
-async function lastGreen({ cluster, checks, known, narrowedTo }: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline> {
-  // One that was allowed less has looked at less: it is taken if there is no other.
-  const sawAsMuch = ({ start }: { readonly start: RunStarted }): boolean =>
+async function findLastGreenRun({ cluster, checks, known, narrowedTo }: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline> {
+  // A run with fewer `--allow` permissions tested less, so it is used only if there is no other.
+  const hadSamePermissions = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((effect) => start.cluster.allow.includes(effect));
   const scope = scopeOf(narrowedTo, known);
   const runs = (await runsIn(RECORDS_FOLDER, io.cwd)).filter((run) => isRunOf(cluster, run));
-  const [like, others] = partition(runs, sawAsMuch);
-  for (const { path } of [...like, ...others].slice(0, MAX_RUNS)) {
-    const run = await judged(path, checks, io).catch(() => undefined);
+  const [preferred, others] = partition(runs, hadSamePermissions);
+  for (const { path } of [...preferred, ...others].slice(0, MAX_SEARCHED_RUNS)) {
+    const run = await assessRecord(path, checks, io).catch(() => undefined);
     if (run?.document.exitCode !== 0) continue;
-    const ofRun = scopeOf(run.view.record.started, known);
-    if (ofRun === '' || ofRun === scope) return { name: path, findings: run.document.findings };
+    // An empty scope means that the run covered the whole cluster.
+    const runScope = scopeOf(run.view.record.started, known);
+    if (runScope === '' || runScope === scope) return { name: path, findings: run.document.findings };
   }
-  const what = scope === '' ? 'whole run' : 'run';
+  const runKind = scope === '' ? 'whole run' : 'run';
   throw new UsageError(
-    `Failed to find a ${what} of ${cluster.name} that ended with 0: there is none among the newest records in reports. Please name a record (--baseline RECORD).`,
+    `Failed to find a ${runKind} of ${cluster.name} that ended with 0: there is none among the newest records in reports. Please name a record (--baseline RECORD).`,
   );
 }
 
 /**
- * The run whose findings are known, as `--baseline` names it.
- * @throws {UsageError} where there is none
+ * Reads the run that `--baseline` names. Its findings count as known, and do not fail the current run.
+ * @throws {UsageError} if there is no such run
  */
 export async function readBaseline(option: string | undefined, compared: Compared, io: Pick<Io, 'cwd'>): Promise<Baseline | undefined> {
   if (option === undefined) return undefined;
-  if (option === LAST_GREEN) return lastGreen(compared, io);
-  const { document } = await judged(option, compared.checks, io);
+  if (option === LAST_GREEN) return findLastGreenRun(compared, io);
+  const { document } = await assessRecord(option, compared.checks, io);
   return { name: option, findings: document.findings };
 }

@@ -5,7 +5,11 @@ import { findClusterFile } from '../../cluster-file/find-cluster-file.js';
 import { ClusterFileError } from '../../cluster-file/problem.js';
 import type { Io } from '../process/io.js';
 
-/** Checks of one's own lie beside the cluster file; a record can be judged where there is none. */
+/**
+ * Returns the built-in checks and the custom checks beside the cluster file. If no file is named or found, it returns only the built-in
+ * ones, so that a run record can be evaluated without a cluster file.
+ * @param option the value of `--cluster`
+ */
 export async function checksHere(option: string | undefined, io: Io): Promise<readonly Check[]> {
   try {
     return await checksFor(await findClusterFile({ option, env: io.env, cwd: io.cwd }));

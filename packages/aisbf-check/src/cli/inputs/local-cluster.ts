@@ -10,25 +10,25 @@ import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Io } from '../process/io.js';
 
 /**
- * Name and addresses of the cluster whose file is here, for commands that only look at past runs: they need neither its tokens nor a file without
- * mistakes.
+ * Reads only the name and addresses from the cluster file. Commands that work on past runs use it, because they need neither the tokens
+ * nor a fully valid file.
  *
- * @returns undefined where there is no such file, or it names no cluster
+ * @returns undefined if there is no such file, or it declares no cluster
  */
 export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<ClusterPlaces | undefined> {
   try {
     const file = await findClusterFile({ option, env, cwd });
     const sources = { env, folder: dirname(file), readFile: () => '' };
-    const url = z.string().transform((written) => {
-      const resolved = resolveHttpUrl(written, sources);
-      return resolved.ok ? resolved.value : written;
+    const url = z.string().transform((rawUrl) => {
+      const resolved = resolveHttpUrl(rawUrl, sources);
+      return resolved.ok ? resolved.value : rawUrl;
     });
-    const place = z.object({ url, host: z.string().exactOptional() });
-    const schema = z.object({ name: z.string(), entry: place.exactOptional(), nodes: z.array(place.extend({ id: z.string() })) });
+    const target = z.object({ url, host: z.string().exactOptional() });
+    const schema = z.object({ name: z.string(), entry: target.exactOptional(), nodes: z.array(target.extend({ id: z.string() })) });
     const value = expandShortForms(readYaml(await readConfigurationText(file)).value ?? {});
     return valueLimitProblem(value) === undefined ? schema.safeParse(value).data : undefined;
   } catch {
-    // Whoever needs the file says what is wrong with it.
+    // Commands that need the file report its errors themselves.
     return undefined;
   }
 }

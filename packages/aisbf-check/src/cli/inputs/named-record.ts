@@ -6,13 +6,13 @@ import { UsageError } from '../process/exit-codes.js';
 
 /**
  * Reads the run record that a command line names.
- * @throws {UsageError} where it is none
+ * @throws {UsageError} if the file is not a readable run record
  */
 export async function readNamedRecord(path: string, cwd: string): Promise<RunRecord> {
   try {
     return await readRecord(resolve(cwd, path));
   } catch (error) {
-    // The file is what the command line names, so a wrong one is wrong usage.
+    // The user named the file, so a bad file is a usage error.
     if (error instanceof RecordError) throw new UsageError(error.message, { cause: error });
     throw error;
   }

@@ -15,14 +15,14 @@ export interface JudgeOptions extends ReportOptions {
   readonly cluster?: string;
 }
 
-/** Judges a stored record by today's checks, rules and waivers' dates. */
+/** Evaluates a stored run record with the current checks and rules. Waivers expire by today's date. */
 export async function judgeStored(path: string, options: JudgeOptions, io: Io): Promise<void> {
   await judgeRead(await readNamedRecord(path, io.cwd), path, options, io);
 }
 
 /**
- * Judges a record that was read, and writes every report of it.
- * @param path where it is kept; undefined: nowhere
+ * Evaluates a run record that is already in memory, and writes all its reports.
+ * @param path the file of the record, or undefined if it is not saved
  */
 export async function judgeRead(record: RunRecord, path: string | undefined, options: JudgeOptions, io: Io): Promise<void> {
   const outputs = await outputsOf(options, ['text'], io.cwd);
@@ -30,9 +30,9 @@ export async function judgeRead(record: RunRecord, path: string | undefined, opt
   const checks = await checksHere(options.cluster, io);
   const missing = record.started.checks.filter(({ id }) => !checks.some((check) => check.id === id)).map(({ id }) => id);
   if (missing.length > 0) {
-    const them = missing.join(', ');
+    const missingIds = missing.join(', ');
     io.stderr.write(
-      `The run had checks that are not here, so they cannot be judged: ${them}. Are they in checks/ beside another --cluster FILE?\n`,
+      `The run had checks that are not here, so they cannot be judged: ${missingIds}. Are they in checks/ beside another --cluster FILE?\n`,
     );
   }
   const baseline = await readBaseline(

@@ -3,7 +3,7 @@ import { withReportOptions } from '../options/report-options.js';
 import type { Io } from '../process/io.js';
 import type { MergeOptions } from './run.js';
 
-/** `merge RECORD...`: one diagnosis of a run that several machines made between them, or from several places. */
+/** Defines `merge RECORD...`, which diagnoses the shards of a run, or runs from several locations, as one run. */
 export function mergeCommand(io: Io): Command {
   const command = new Command('merge')
     .description('judge the records of all shards of a run, or of several vantage points, as one')

@@ -17,34 +17,34 @@ export interface MergeOptions extends JudgeOptions {
   readonly record?: string;
 }
 
-function merged(records: readonly RunRecord[]): RunRecord {
+function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
   try {
     checkHeapToJudge(records);
     return mergeRecords(records);
   } catch (error) {
     if (error instanceof RecordTooLarge) throw new UsageError(`Failed to make the merged record: ${error.message}`, { cause: error });
-    // The command line names them.
+    // The user named the records, so records that cannot be merged are a usage error.
     if (error instanceof RecordError) throw new UsageError(error.message, { cause: error });
     throw error;
   }
 }
 
-/** Judges stored records as one run. */
+/** Runs `merge`: combines several run records, saves the result if `--record` is given, and reports it as one run. */
 export async function mergeStored(paths: readonly string[], options: MergeOptions, io: Io): Promise<void> {
   if (paths.length < 2)
     throw new UsageError(
       'Failed to merge: only one record was given. Please name those of all shards or vantage points, or use judge for one.',
     );
-  const to = options.record === undefined ? undefined : resolve(io.cwd, options.record);
-  if (to !== undefined) checkWritable('merged run record', '--record FILE', to);
-  if (paths.some((path) => resolve(io.cwd, path) === to))
+  const outputPath = options.record === undefined ? undefined : resolve(io.cwd, options.record);
+  if (outputPath !== undefined) checkWritable('merged run record', '--record FILE', outputPath);
+  if (paths.some((path) => resolve(io.cwd, path) === outputPath))
     throw new UsageError(`Failed to merge: ${options.record} is one of the records to read. Please name another file with --record FILE.`);
   const records: RunRecord[] = [];
   for (const path of paths) records.push(await readNamedRecord(path, io.cwd));
-  const record = merged(records);
-  if (to !== undefined) {
-    using writer = new RecordWriter(to);
+  const record = mergeOrThrow(records);
+  if (outputPath !== undefined) {
+    using writer = new RecordWriter(outputPath);
     for (const event of runEvents(record)) writer.write(event);
   }
-  await judgeRead(record, to === undefined ? undefined : shortPath(to, io.cwd), options, io);
+  await judgeRead(record, outputPath === undefined ? undefined : shortPath(outputPath, io.cwd), options, io);
 }

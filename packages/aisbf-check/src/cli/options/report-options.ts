@@ -3,22 +3,21 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { type ReportFormat, reportFormats } from '../../report/registry.js';
 import { isAddress } from '../output/report-address.js';
 
-/** What `--report` takes: the formats of one text, and `allure`, a folder of results. */
+/** A value of `--report`: a format that produces one text, or `allure`, which produces a folder. */
 export type OutputFormat = ReportFormat | 'allure';
 
-/** The words for it. */
 export const outputFormats: readonly OutputFormat[] = [...reportFormats, 'allure'];
 
-/** A report as the command line asks for it. */
+/** A report that the command line requests. */
 export interface ReportRequest {
   readonly format: OutputFormat;
-  /** File or folder, `-` for stdout; undefined: where the format goes by default. */
+  /** A file, folder or URL, or `-` for stdout. If undefined, the default destination of the format is used. */
   readonly target?: string;
-  /** How to ask for it with another file, for messages. */
+  /** The option that error messages suggest for choosing another file, such as `--junit FILE`. */
   readonly option: string;
 }
 
-/** Options that say what to report, and where. */
+/** The options that choose the reports and their destinations. */
 export interface ReportOptions {
   readonly report?: readonly ReportRequest[];
   readonly json?: true;
@@ -32,7 +31,7 @@ export interface ReportOptions {
   readonly baseline?: string;
 }
 
-function requestOf(word: string): ReportRequest {
+function parseReportRequest(word: string): ReportRequest {
   const [name = '', ...rest] = word.split('=');
   const format = outputFormats.find((one) => one === name);
   if (format === undefined)
@@ -48,19 +47,19 @@ function requestOf(word: string): ReportRequest {
   return target === '' ? { format, option } : { format, target, option };
 }
 
-/** Reads `junit=out.xml,json=-` and adds it to what came before, so that the option may be given several times. */
-const requestsIn = (value: string, before: readonly ReportRequest[] = []): readonly ReportRequest[] => [
+/** Parses a list such as `junit=out.xml,json=-` and appends it to the earlier values, so that the option can be repeated. */
+const parseReportList = (value: string, before: readonly ReportRequest[] = []): readonly ReportRequest[] => [
   ...before,
   ...value
     .split(',')
     .filter((word) => word !== '')
-    .map(requestOf),
+    .map(parseReportRequest),
 ];
 
 const shortForm = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
   target === undefined ? [] : [{ format, target, option }];
 
-/** All that a command line asks for; the options of one format are short forms of `--report`. */
+/** Returns all requested reports. Options such as `--json` and `--junit` are short forms of `--report`. */
 export function requestedReports({ report = [], json, output, junit, summary, allure, timing }: ReportOptions): readonly ReportRequest[] {
   return [
     ...shortForm('json', json && '-', '--report json=FILE'),
@@ -68,7 +67,7 @@ export function requestedReports({ report = [], json, output, junit, summary, al
     ...shortForm('junit', junit, '--junit FILE'),
     ...shortForm('markdown', summary, '--summary FILE'),
     ...shortForm('allure', allure, '--allure DIR'),
-    // To stderr, beside the report.
+    // The timing report goes to stderr, in addition to the main report.
     ...(timing === undefined ? [] : [{ format: 'timing', option: '--report timing=FILE' } as const]),
     ...report,
   ];
@@ -80,7 +79,7 @@ export function withReportOptions(command: Command): Command {
     .option(
       '--report <formats>',
       `reports to write, each FORMAT or FORMAT=FILE (- is stdout, http://... is sent to by PUT): ${outputFormats.join(', ')}; separated by commas`,
-      requestsIn,
+      parseReportList,
     )
     .option('--json', 'print one JSON document on stdout instead of the report (--report json=-)')
     .addOption(new Option('-o, --output <form>', 'short: at most 12 lines, for a ticket (--report short=-)').choices(['short', 'full']))

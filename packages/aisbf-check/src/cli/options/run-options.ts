@@ -20,7 +20,7 @@ const ALLOW_HELP = [
   'harm: also send what may put a provider into cooldown',
 ].join('\n');
 
-/** Options of every command that asks a cluster. */
+/** The options of every command that probes a cluster. */
 export interface RunCommandOptions extends ReportOptions {
   readonly cluster?: string;
   readonly proxy?: string;
@@ -41,11 +41,11 @@ export interface RunCommandOptions extends ReportOptions {
   readonly first?: boolean | undefined;
   readonly plan?: true;
   readonly disambiguate?: boolean;
-  /** Milliseconds. */
+  /** The time limit of the run, in milliseconds. */
   readonly timeout?: number;
 }
 
-/** Splits `a,b` and adds it to what came before, so that an option may be given several times. */
+/** Parses a comma-separated option value and appends it to the earlier values, so that the option can be repeated. */
 export const list = (value: string, before: readonly string[] = []): readonly string[] => [
   ...before,
   ...value.split(',').filter((word) => word !== ''),
@@ -54,6 +54,7 @@ export const list = (value: string, before: readonly string[] = []): readonly st
 /** The name of a spec may contain commas, so each use of the option gives one value. */
 const repeatable = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
+/** Parses the value of `--allow`, a comma-separated list of permitted side effects, and appends it to the earlier values. */
 export function allowances(value: string, before: readonly Allowance[] = []): readonly Allowance[] {
   const words = list(value).map((word) => {
     const known = ALLOWANCES.find((allowance) => allowance === word);
@@ -64,25 +65,25 @@ export function allowances(value: string, before: readonly Allowance[] = []): re
   return [...before, ...words];
 }
 
-function shardIn(value: string): ShardOf {
+function parseShard(value: string): ShardOf {
   const [, index = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(value)?.map(Number) ?? [];
   if (index < 1 || index > of) throw new InvalidArgumentError(`'${value}' is not a valid shard: write 1/3, 2/3, 3/3.`);
   return { index, of };
 }
 
-function vantageName(value: string): string {
+function parseVantageName(value: string): string {
   if (!/^[\w.-]{1,40}$/.test(value))
     throw new InvalidArgumentError(`'${value}' is not a valid name: use letters, digits, '.', '_' and '-', 40 at most.`);
   return value;
 }
 
-/** What a run asks, and of whom. */
+/** The options that choose the cluster, the permitted side effects and the test cases. */
 export type SelectionOptions = Pick<
   RunCommandOptions,
   'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity' | 'spec' | 'tag'
 >;
 
-/** Adds the options that say what a run asks, and of whom. */
+/** Adds the options that choose the cluster, the permitted side effects and the test cases. */
 export const withSelectionOptions = (command: Command): Command =>
   command
     .option('--cluster <file>', 'cluster file (default: $AISBF_CHECK_CLUSTER, else aisbf-check.yaml)')
@@ -100,7 +101,7 @@ export const withSelectionOptions = (command: Command): Command =>
 export function withRunOptions(command: Command): Command {
   return withSelectionOptions(withReportOptions(command))
     .option('--seed <text>', 'seed for unique prompts and row names')
-    .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', vantageName)
+    .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', parseVantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
     .option('--no-disambiguate', 'never repeat requests (default: at most 48 that only read)')
     .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
@@ -122,18 +123,18 @@ export const withClusterArgument = (command: Command): Command =>
     command.setOptionValue('cluster', file);
   });
 
-/** Adds the option to run a part only. Not for commands that keep or tell what came of a run: a part alone names no cause. */
+/** Adds `--shard`. Commands that store or announce results must not have it, because one shard alone cannot name a root cause. */
 export const withShardOption = (command: Command): Command =>
-  command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', shardIn);
+  command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
 
-/** Ends a run at its first finding. A shard names no cause, so it has none. */
+/** Builds the option that ends a run at its first finding. It conflicts with `--shard`, because a shard names no root cause. */
 export const firstOption = (flag: '--first' | '--bail'): Option =>
   new Option(flag, 'end the run at the first finding that fails it').conflicts('shard');
 
 /**
- * Where the record of a run goes: as the person says, else a name of its own below `reports`; undefined, with a warning, where that cannot
- * be written.
- * @throws {OutputError} where a file that is named by hand cannot be written
+ * Returns the path for the run record: the value of `--record`, or a new file in `reports`. If that folder is not writable, it prints a
+ * warning and returns undefined.
+ * @throws {OutputError} if the file of `--record` cannot be written
  */
 export function recordPath(option: string | undefined, cluster: Pick<Cluster, 'name'>, { cwd, now, stderr }: Io): string | undefined {
   if (option !== undefined) {

@@ -6,24 +6,25 @@ import { possibleContracts, type Selected } from '../cluster-run/select.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { RunCommandOptions } from './run-options.js';
 
-/** @throws {UsageError} where a part of the run is asked for that could not be merged, or that would be empty */
+/**
+ * Validates `--shard i/n`, which splits a run across machines.
+ * @throws {UsageError} if `--seed` is missing, so that the shards could not be merged, or if a shard would be empty
+ */
 export function demandShard(cluster: Cluster, selected: Selected, { shard, seed }: Pick<RunCommandOptions, 'shard' | 'seed'>): void {
   if (shard === undefined) return;
   if (seed === undefined)
     throw new UsageError(
       'Failed to run a shard: --seed is missing. Please give all shards of a run the same seed, such as --seed "$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT".',
     );
-  const most = Math.min(
+  const maxShards = Math.min(
     ...possibleContracts(cluster).map((contract) => {
       const ctx = { cluster, contract, seed };
-      return mostShards(
-        ctx,
-        planRun(selected.checks, ctx, selectionOf(selected), () => undefined),
-      );
+      const plan = planRun(selected.checks, ctx, selectionOf(selected), () => undefined);
+      return mostShards(ctx, plan);
     }),
   );
-  if (shard.of > most)
+  if (shard.of > maxShards)
     throw new UsageError(
-      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${most} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, most)}/${most}.`,
+      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
     );
 }

@@ -5,7 +5,7 @@ import { allureEnvironment, allureRun } from '../../report/allure/run-view.js';
 import type { Assessment } from '../../report/assessment.js';
 import { OutputError } from '../process/exit-codes.js';
 
-/** Names that Allure gives to its results; nothing else in the folder is ours to remove. */
+/** Matches the files that Allure writes. No other file in the folder may be removed. */
 const RESULT_NAME = /^[0-9a-f-]{36}-(result|container|globals)\.json$|^[0-9a-f-]{36}-attachment(\.[a-z0-9]+)?$|^environment\.properties$/;
 
 export const failedToWrite = (folder: string, cause: unknown): OutputError => {
@@ -16,8 +16,8 @@ export const failedToWrite = (folder: string, cause: unknown): OutputError => {
 };
 
 /**
- * Makes the folder.
- * @throws {OutputError} where it cannot be made or written
+ * Creates the folder for Allure results, and checks that it is usable.
+ * @throws {OutputError} if it cannot be created or written
  */
 export async function checkAllureFolder(folder: string): Promise<void> {
   try {
@@ -30,9 +30,8 @@ export async function checkAllureFolder(folder: string): Promise<void> {
 }
 
 /**
- * Takes out the results of an earlier run: a page would take them for retries of this one. What earlier runs came to is kept by the page's
- * history.
- * @throws {OutputError} where the folder cannot be written
+ * Removes the results of an earlier run, which Allure would show as retries of this one. Allure's own history keeps earlier outcomes.
+ * @throws {OutputError} if the folder cannot be written
  */
 export async function clearAllure(folder: string): Promise<void> {
   try {
@@ -43,10 +42,10 @@ export async function clearAllure(folder: string): Promise<void> {
   }
 }
 
-/** Of files that hold attachments, by media type. */
+/** The file extensions of attachments, by media type. */
 export const ALLURE_EXTENSIONS: Readonly<Record<string, string>> = { 'text/plain': '.txt', 'application/json': '.json' };
 
-/** Adds what the run as a whole came to: the causes, the report, the environment. */
+/** Writes the Allure data of the run as a whole: the root causes, the report and the environment. */
 export async function writeAllureRun(folder: string, { view, document }: Assessment): Promise<void> {
   const { errors, attachments } = allureRun(view, document);
   const { FileSystemWriter, ReporterRuntime } = await import('allure-js-commons/sdk/reporter');

@@ -8,37 +8,36 @@ import type { Assessment } from '../../report/assessment.js';
 import { ALLURE_EXTENSIONS, clearAllure, failedToWrite, writeAllureRun } from './allure-folder.js';
 
 /**
- * Writes the Allure results of an assessed run: one for each test case, and what the run as a whole came to. Those of the run before are
- * removed.
- * @param checks those that the run was judged by
- * @throws {OutputError} where the folder cannot be written
+ * Writes an Allure result for each test case of a run, and the data of the run as a whole. It removes the results of the previous run.
+ * @param checks the checks that evaluated the run
+ * @throws {OutputError} if the folder cannot be written
  */
 export async function writeAllureResults(folder: string, assessment: Assessment, checks: readonly Check[]): Promise<void> {
   const { createTestResult, FileSystemWriter } = await import('allure-js-commons/sdk/reporter');
   await clearAllure(folder);
-  const files = new FileSystemWriter({ resultsDir: folder });
+  const writer = new FileSystemWriter({ resultsDir: folder });
   const input = { ...assessment, checks, record: assessment.document.record };
-  const attached = ({ name, type, content }: AllureAttachment): Attachment => {
+  const writeAttachment = ({ name, type, content }: AllureAttachment): Attachment => {
     const source = `${randomUUID()}-attachment${ALLURE_EXTENSIONS[type] ?? ''}`;
-    files.writeAttachment(source, Buffer.from(content));
+    writer.writeAttachment(source, Buffer.from(content));
     return { name, type, source };
   };
   try {
-    for (const judged of assessment.view.cells) {
-      const own = allureCase(judged, input);
-      if (own === undefined) continue;
-      const { status, message, trace, flaky, ...more } = own;
+    for (const testCase of assessment.view.cells) {
+      const allureFields = allureCase(testCase, input);
+      if (allureFields === undefined) continue;
+      const { status, message, trace, flaky, ...otherFields } = allureFields;
       const result = createTestResult(randomUUID());
       Object.assign(result, {
-        ...more,
+        ...otherFields,
         stage: 'finished',
-        fullName: own.testCaseId,
+        fullName: allureFields.testCaseId,
         status,
         statusDetails: { ...omitUndefined({ message, trace }), flaky },
-        parameters: own.parameters.map((parameter) => ({ ...parameter, excluded: true })),
-        attachments: allureAttachments(judged, input).map(attached),
+        parameters: allureFields.parameters.map((parameter) => ({ ...parameter, excluded: true })),
+        attachments: allureAttachments(testCase, input).map(writeAttachment),
       });
-      files.writeResult(result);
+      writer.writeResult(result);
     }
   } catch (cause) {
     throw failedToWrite(folder, cause);

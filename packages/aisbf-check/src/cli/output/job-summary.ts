@@ -7,11 +7,11 @@ import { loadReporter } from '../../report/registry.js';
 import type { Io } from '../process/io.js';
 import { fileOf, type Outputs } from './outputs.js';
 
-/** Adds the report to the summary of a GitHub job, unless an option names that file. No one asked for it, so a failure is only a warning. */
+/** Appends the report to the GitHub job summary, unless an option already writes that file. It is automatic, so a failure only warns. */
 export async function writeJobSummary({ reports }: Outputs, assessment: Assessment, { env, cwd, stderr }: Io): Promise<void> {
-  const named = env['GITHUB_STEP_SUMMARY'];
-  if (!named) return;
-  const file = resolve(cwd, named);
+  const summaryPath = env['GITHUB_STEP_SUMMARY'];
+  if (!summaryPath) return;
+  const file = resolve(cwd, summaryPath);
   if (reports.some((output) => fileOf(output) === file)) return;
   const text = await (await loadReporter('markdown')).render(assessment, { color: false, all: false });
   try {

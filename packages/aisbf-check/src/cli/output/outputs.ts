@@ -7,31 +7,31 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { isAddress, shownAddress } from './report-address.js';
 
-/** Allure makes a page of each folder in `reports/allure-results`. */
+/** Allure builds one report from each folder in `reports/allure-results`. */
 const ALLURE_FOLDER = 'reports/allure-results/gate';
 
-/** One report, and where it goes; a file by its absolute path. */
+/** One report and its destination. A file is given by its absolute path. */
 export interface Output {
   readonly reporter: Reporter;
   readonly to: Destination;
-  /** How to ask for another file, for messages. */
+  /** The option that error messages suggest for choosing another file, such as `--junit FILE`. */
   readonly option: string;
 }
 
 /** Everything that a command writes about a run. At most one report goes to stdout. */
 export interface Outputs {
   readonly reports: readonly Output[];
-  /** Absolute path of the folder for Allure results, which Vitest writes. */
+  /** The absolute path of the folder for Allure results. */
   readonly allure?: string;
 }
 
-/** The file that a report goes to; undefined for a stream. */
+/** Returns the file that a report is written to, or undefined for any other destination. */
 export const fileOf = ({ to }: Output): string | undefined => (typeof to === 'object' && 'file' in to ? to.file : undefined);
 
-/** The address that a report is sent to; undefined for a stream or a file. */
+/** Returns the URL that a report is sent to, or undefined for any other destination. */
 export const urlOf = ({ to }: Output): string | undefined => (typeof to === 'object' && 'url' in to ? to.url : undefined);
 
-/** Whether stdout is for a program. */
+/** Returns true if stdout carries JSON, so that a program probably reads it. */
 export const printsJson = ({ reports }: Outputs): boolean => reports.some(({ reporter, to }) => reporter.id === 'json' && to === 'stdout');
 
 /** In GitHub Actions, where GITHUB_ACTIONS is `true`, the findings are shown as annotations of the job. */
@@ -45,49 +45,49 @@ async function outputOf(format: ReportFormat, { target, option }: Omit<ReportReq
   return { reporter, option, to: typeof to === 'object' && 'file' in to ? { file: resolve(cwd, to.file) } : to };
 }
 
-const tooMany = (what: string, where: string, option: string): UsageError =>
+const conflictError = (what: string, where: string, option: string): UsageError =>
   new UsageError(
     `Failed to write ${what} to ${where}: only one report can go there. Please name another destination for the other (${option}).`,
   );
 
-function demandOnePerPlace(outputs: readonly Output[]): void {
+function assertDistinctDestinations(outputs: readonly Output[]): void {
   const taken = new Map<string, Output>();
   for (const output of outputs) {
-    // No program reads it: it takes several, one after the other. Each service has its own.
+    // Several reports may share stderr, which no program parses. Reports to services each have their own endpoint.
     if (output.to === 'stderr' || output.to === 'service') continue;
-    const place = fileOf(output) ?? urlOf(output) ?? String(output.to);
-    const other = taken.get(place);
-    if (other !== undefined && place !== devNull) {
+    const destination = fileOf(output) ?? urlOf(output) ?? String(output.to);
+    const other = taken.get(destination);
+    if (other !== undefined && destination !== devNull) {
       const what = `the ${other.reporter.title} and the ${output.reporter.title}`;
-      const where = place === 'stdout' ? 'standard output' : isAddress(place) ? shownAddress(place) : place;
-      throw tooMany(what, where, `--report ${output.reporter.id}=FILE`);
+      const where = destination === 'stdout' ? 'standard output' : isAddress(destination) ? shownAddress(destination) : destination;
+      throw conflictError(what, where, `--report ${output.reporter.id}=FILE`);
     }
-    taken.set(place, output);
+    taken.set(destination, output);
   }
 }
 
 function allureFolder(requests: readonly ReportRequest[], cwd: string): string | undefined {
   const [first, second] = requests.filter(({ format }) => format === 'allure');
-  if (second !== undefined) throw tooMany('Allure results', 'two folders', second.option);
+  if (second !== undefined) throw conflictError('Allure results', 'two folders', second.option);
   return first === undefined ? undefined : resolve(cwd, first.target ?? ALLURE_FOLDER);
 }
 
 /**
- * What a command line writes. A format that the command writes by itself goes where it is asked for instead, and leaves stdout to what else
- * is asked for there.
- * @param byDefault formats that the command writes by itself
- * @throws {UsageError} where two reports go to one place
+ * Decides which reports a command writes, and where. An option overrides the destination of a default format, and a report that is
+ * requested on stdout replaces the default one there.
+ * @param defaultFormats the formats that the command writes without any option
+ * @throws {UsageError} if two reports have the same destination
  */
-export async function outputsOf(options: ReportOptions, byDefault: readonly ReportFormat[], cwd: string): Promise<Outputs> {
+export async function outputsOf(options: ReportOptions, defaultFormats: readonly ReportFormat[], cwd: string): Promise<Outputs> {
   const requests = requestedReports(options);
   const allure = allureFolder(requests, cwd);
-  const asked = await Promise.all(
+  const requested = await Promise.all(
     requests.flatMap(({ format, ...request }) => (format === 'allure' ? [] : [outputOf(format, request, cwd)])),
   );
-  const left = byDefault.filter((format) => !asked.some(({ reporter }) => reporter.id === format));
-  const own = await Promise.all(left.map((format) => outputOf(format, { option: `--report ${format}=FILE` }, cwd)));
-  const isTaken = asked.some(({ to }) => to === 'stdout');
-  const reports = [...asked, ...own.filter(({ to }) => to !== 'stdout' || !isTaken)];
-  demandOnePerPlace(reports);
+  const remainingFormats = defaultFormats.filter((format) => !requested.some(({ reporter }) => reporter.id === format));
+  const defaults = await Promise.all(remainingFormats.map((format) => outputOf(format, { option: `--report ${format}=FILE` }, cwd)));
+  const isStdoutTaken = requested.some(({ to }) => to === 'stdout');
+  const reports = [...requested, ...defaults.filter(({ to }) => to !== 'stdout' || !isStdoutTaken)];
+  assertDistinctDestinations(reports);
   return allure === undefined ? { reports } : { reports, allure };
 }

@@ -6,12 +6,12 @@ import type { Io } from '../process/io.js';
 import { type Outputs, urlOf } from './outputs.js';
 import { shownAddress } from './report-address.js';
 
-/** Of the formats that a browser or a store treats otherwise than text. */
+/** All other formats are sent as plain text. */
 const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', json: 'application/json', junit: 'application/xml' };
 
 /**
- * Sends the reports that go to an address, by PUT: what a Pushgateway held of the run before is replaced. A report that is not accepted is a line
- * on stderr and changes no exit code: whoever is down is not the cluster.
+ * Sends each report that has a URL as its destination. It uses PUT, so that a Pushgateway replaces the metrics of the previous run.
+ * A failed delivery is reported on stderr and does not change the exit code, because it says nothing about the cluster.
  */
 export async function putReports(
   { reports }: Outputs,

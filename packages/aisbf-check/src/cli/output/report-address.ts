@@ -1,5 +1,5 @@
-/** Whether a report goes to a server rather than to a file. */
+/** Returns true if the destination of a report is a URL and not a file. */
 export const isAddress = (target: string): boolean => /^https?:\/\//.test(target);
 
-/** An address as messages show it. Credentials may be before its host, in its path and in its query. */
+/** Shortens a URL to its origin for messages, because its user info, path and query may hold credentials. */
 export const shownAddress = (address: string): string => new URL(address).origin;

@@ -4,13 +4,13 @@ import { makeFolder } from '../../record/make-folder.js';
 import { messageOf } from '../../record/record-error.js';
 import { OutputError } from '../process/exit-codes.js';
 
-/** Why nothing can be written there, or undefined. Makes its folder; a file that was not there is not there after. */
+/** Returns the error that writing to the path would cause, or undefined. It creates the folder, but leaves no new file behind. */
 export function whyNotWritable(path: string): unknown {
   try {
     makeFolder(dirname(path));
-    const wasThere = existsSync(path);
+    const existed = existsSync(path);
     closeSync(openSync(path, 'a'));
-    if (!wasThere) rmSync(path);
+    if (!existed) rmSync(path);
     return undefined;
   } catch (error) {
     return error ?? 'it cannot be opened';
@@ -18,8 +18,9 @@ export function whyNotWritable(path: string): unknown {
 }
 
 /**
- * Before any probe is sent: a file that a person names must be writable, or a whole run would be for nothing.
- * @param option how to name another file: '--record FILE'
+ * Checks that an output file is writable. Call it before any probe is sent, so that a run is not wasted.
+ * @param what the name of the output in the error message, such as `run record`
+ * @param option the option that chooses another file, such as `--record FILE`
  * @throws {OutputError}
  */
 export function checkWritable(what: string, option: string, path: string | undefined): void {

@@ -13,14 +13,14 @@ import { replaceFile } from './replace-file.js';
 import { shortPath } from './short-path.js';
 import { checkWritable } from './writable.js';
 
-/** The one file that a GitHub step's own words share with ours. */
-const JOB_SUMMARY = 'GITHUB_STEP_SUMMARY';
+/** This variable names the job summary. Other commands of the GitHub step write to it too, so it is appended to and not replaced. */
+const JOB_SUMMARY_VARIABLE = 'GITHUB_STEP_SUMMARY';
 
 const folderInRepository = ({ cwd, env }: Io): string | undefined =>
   env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
 
 /**
- * Before any probe is sent: every file and folder must be writable, or a whole run would be for nothing.
+ * Checks that every output file and folder is writable. Call it before any probe is sent, so that a run is not wasted.
  * @throws {OutputError}
  */
 export async function checkOutputs({ reports, allure }: Outputs): Promise<void> {
@@ -29,7 +29,7 @@ export async function checkOutputs({ reports, allure }: Outputs): Promise<void> 
 }
 
 /**
- * Writes the reports that go to files, making their folders.
+ * Writes the reports whose destination is a file, and creates their folders.
  * @throws {OutputError}
  */
 export async function writeFiles(
@@ -39,7 +39,7 @@ export async function writeFiles(
   io: Io,
 ): Promise<void> {
   const { cwd, env } = io;
-  const summary = env[JOB_SUMMARY] ? resolve(cwd, env[JOB_SUMMARY]) : undefined;
+  const summary = env[JOB_SUMMARY_VARIABLE] ? resolve(cwd, env[JOB_SUMMARY_VARIABLE]) : undefined;
   for (const output of reports) {
     const file = fileOf(output);
     if (file === undefined) continue;
@@ -66,14 +66,14 @@ export async function print({ reports }: Outputs, assessment: Assessment, all: b
   }
 }
 
-/** Sends the reports that go to services. The run has its result by then: what cannot be sent is said, and changes nothing. */
+/** Sends the reports whose destination is a service. A failure is reported on stderr and does not change the result of the run. */
 export async function sendReports({ reports }: Outputs, assessment: Assessment, io: Io): Promise<void> {
   for (const { reporter, to } of reports) {
     if (to === 'service' && reporter.send !== undefined) io.stderr.write(`${await reporter.send(assessment).catch(messageOf)}\n`);
   }
 }
 
-/** `JUnit report in reports/junit.xml, Allure results in allure`; empty where nothing went to a file. */
+/** Lists the written files, as in `JUnit report in reports/junit.xml, Allure results in allure`. Empty if there are none. */
 export function writtenWords({ reports, allure }: Outputs, cwd: string): string {
   const files = reports.flatMap((output) => {
     const file = fileOf(output);

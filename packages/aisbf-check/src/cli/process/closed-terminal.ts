@@ -1,7 +1,7 @@
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
-/** Keeps the process from crashing when its terminal, or the reader of its stderr, goes away: it may still have rows to remove. */
+/** Keeps the process alive when its terminal or the reader of its stderr closes, because it may still have test rows to clean up. */
 export function surviveClosedTerminal(): void {
   // There is no other place to report this error.
   process.stderr.on('error', () => undefined);

@@ -1,13 +1,13 @@
-/** Exit codes beside the document's own 0, 1 and 2; the numbers are those of sysexits.h. */
+/** The exit codes other than those of a result (0 passed, 1 failed, 2 inconclusive). The numbers come from sysexits.h. */
 export const EXIT = { ok: 0, usage: 64, crash: 70, output: 73, configuration: 78 } as const;
 
-/** A file that is named by hand cannot be written. Ends with 73, as output that is lost does. */
+/** An output file cannot be written. The command exits 73, as it does when stdout cannot be written. */
 export class OutputError extends Error {
   override readonly name = 'OutputError';
   readonly exitCode = EXIT.output;
 }
 
-/** The command line asks for something that is not there. Ends with 64. */
+/** The command line is invalid, or names something that does not exist. The command exits 64. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
   readonly exitCode = EXIT.usage;

@@ -7,7 +7,7 @@ import { EXIT, UsageError } from './exit-codes.js';
 
 export interface Failure {
   readonly exitCode: number;
-  /** For stderr; empty where commander has said it already. */
+  /** The message for stderr. It is empty if commander has already printed one. */
   readonly text: string;
 }
 
@@ -21,7 +21,7 @@ function exitCodeOf(error: unknown): number {
   return EXIT.crash;
 }
 
-/** Name of a package that is not there: what `--allure` needs is installed by who uses them. */
+/** Returns the name of the package if the error is a failed import. Users install optional packages, such as Allure's, themselves. */
 function missingPackage(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;
   return /^Cannot find package '([^']+)'/.exec(error.message)?.[1];
@@ -36,7 +36,7 @@ function messageOf(error: unknown): string {
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;
 }
 
-/** Why a command did not come to its end, as an exit code and words for a person; with `debug` the stack and all causes. */
+/** Converts an error that ended a command into an exit code and a message. With `debug`, the message includes the stack and all causes. */
 export function failureOf(error: unknown, debug: boolean): Failure {
   if (error instanceof CommanderError) return { exitCode: error.exitCode === 0 ? EXIT.ok : EXIT.usage, text: '' };
   const text = debug ? `${messageOf(error)}\n${inspect(error)}` : messageOf(error);

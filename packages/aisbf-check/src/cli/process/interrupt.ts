@@ -5,17 +5,17 @@ import { listenForSignals } from '../../run/signals.js';
 
 const EXIT_FORCED = 130;
 
-/** Disposing it prints what could not be cleaned up, and stops listening for signals. */
+/** Handles Ctrl-C during a run. Disposing it prints the test data that could not be cleaned up, and stops listening for signals. */
 export interface Interrupt extends Disposable {
   /** Aborts at the first SIGINT, SIGTERM or SIGHUP. */
   readonly signal: AbortSignal;
   /** Pass it to `runChecks`, so that test data which stays in the cluster is printed, also if the exit is forced. */
   readonly onTestData: (event: TestDataEvent) => void;
-  /** Prints what the runs so far left. Call it only between runs. */
+  /** Prints the test data that earlier runs left in the cluster. Call it only between runs. */
   reportLeftovers(): void;
 }
 
-/** Turns a signal into an orderly end: test data is removed, the record is closed and the report is still printed. */
+/** Turns a signal into a graceful shutdown: test data is removed, the run record is closed and the report is still printed. */
 export function onInterrupt(stderr: ProgressStream): Interrupt {
   const controller = new AbortController();
   const leftovers = new LeftoverReporter((text) => stderr.write(text));

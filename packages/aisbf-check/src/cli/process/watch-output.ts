@@ -1,29 +1,29 @@
 import { messageOf } from '../../record/record-error.js';
 
-/** As much of a stream as is needed to hear that it takes nothing any more. */
+/** The part of a stream that reports write errors. */
 export interface Output {
   on(event: 'error', listener: (error: NodeJS.ErrnoException) => void): unknown;
 }
 
 /**
- * Listens for output that is lost, as on a full disk, and says so once. A reader that went away (`| head`) is no failure of ours.
- * @returns whether any was lost, once everything that was written has been tried; nothing is said after that
+ * Watches stdout for write errors, such as a full disk, and reports the first one. A closed pipe (`| head`) is not an error.
+ * @returns a function that stops watching after the pending writes, and resolves to true if any output was lost
  */
-export function watchOutput(stdout: Output, say: (text: string) => void): () => Promise<boolean> {
-  const lost: string[] = [];
-  const over = { done: false };
+export function watchOutput(stdout: Output, report: (text: string) => void): () => Promise<boolean> {
+  let hasLostOutput = false;
+  let isStopped = false;
   stdout.on('error', (error) => {
-    if (error.code === 'EPIPE' || lost.length > 0 || over.done) return;
+    if (error.code === 'EPIPE' || hasLostOutput || isStopped) return;
     const text = `Failed to write to standard output: ${messageOf(error).replace(/\.$/, '')}. Please redirect it to a file that can be written.\n`;
-    lost.push(text);
-    say(text);
+    hasLostOutput = true;
+    report(text);
   });
-  // A stream tells of its errors in a later turn than that of the write.
+  // A stream emits its error in a later turn of the event loop than the write.
   return () =>
     new Promise((resolve) =>
       setImmediate(() => {
-        over.done = true;
-        resolve(lost.length > 0);
+        isStopped = true;
+        resolve(hasLostOutput);
       }),
     );
 }

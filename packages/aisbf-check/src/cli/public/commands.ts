@@ -1,6 +1,6 @@
 /**
- * What a command line is made of, for packages that add commands to `aisbf-check`: `import { ... } from 'aisbf-check/commands'`. It loads
- * little. What makes, reads and compares runs is in `aisbf-check/runs`, to be loaded when a command needs it.
+ * The entry point `aisbf-check/commands`, for packages that add commands to `aisbf-check`. It loads quickly. The code that makes, reads and
+ * compares runs is in `aisbf-check/runs`, which a command should import only when it runs.
  */
 
 export { changeLines, periodOf } from '../../model/change-lines.js';

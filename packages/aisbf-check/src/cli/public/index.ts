@@ -1,3 +1,5 @@
+/** The entry point `aisbf-check`: the library for running checks and writing custom ones. Aliases such as `Cell` keep older names working. */
+
 export type { CheckContext, Cost } from '../../checks/core/check.js';
 export type { Judging, Responses } from '../../checks/core/judging.js';
 export { loadOwnChecks } from '../../checks/own/load-own-checks.js';

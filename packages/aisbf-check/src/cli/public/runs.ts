@@ -1,4 +1,4 @@
-/** For packages that make, read and compare runs: `import { ... } from 'aisbf-check/runs'`. */
+/** The entry point `aisbf-check/runs`, for packages that make, read and compare runs. */
 
 export { changesBetween, touchesAny } from '../../changes/changes-between.js';
 export { type ClusterState, stateOf as clusterStateOf, updatedState } from '../../changes/state.js';

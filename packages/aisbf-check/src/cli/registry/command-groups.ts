@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** Headings of the help, and their commands in the order in which a new user needs them. */
+/** The headings of `--help`, with their commands in the order in which a new user needs them. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Commands to start with:': ['init', 'doctor', 'diagnose'],
   'Commands for pipelines and monitoring:': ['gate', 'nightly', 'watch', 'history', 'fleet'],
@@ -8,10 +8,10 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Commands for a cluster on this machine:': ['lab', 'reproduce', 'score'],
 };
 
-/** The heading of all others. */
+/** The heading for all commands that are in no group. */
 export const OTHER_COMMANDS = 'Commands for reference:';
 
-/** The commands in the order of the help, each with its heading. */
+/** Sorts the commands for `--help`, and assigns each one its heading. */
 export function grouped(commands: readonly Command[]): readonly Command[] {
   const listed = Object.entries(GROUPS).flatMap(([heading, names]) =>
     names.flatMap((name) => commands.find((command) => command.name() === name)?.helpGroup(heading) ?? []),

@@ -2,7 +2,7 @@ import type { Command, InvalidArgumentError, Option } from 'commander';
 import type { Complaint } from '../doctor/complaint.js';
 import type { Io } from '../process/io.js';
 
-/** What a package that adds commands makes them of: the classes of the one commander that reads the command line, and the world. */
+/** The tools that a package builds its commands with. It must use these classes, which belong to the commander that parses the arguments. */
 export interface CommandKit {
   readonly Command: typeof Command;
   readonly Option: typeof Option;
@@ -13,6 +13,6 @@ export interface CommandKit {
 /** The interface of a package that adds commands to `aisbf-check`. */
 export interface CommandPackage {
   commands(kit: CommandKit): readonly Command[];
-  /** Lines for `doctor`: what this machine lacks for those commands. */
+  /** Returns the lines of `doctor` about the prerequisites of these commands on this machine. */
   examine(): Promise<readonly Complaint[]>;
 }

@@ -4,7 +4,7 @@ import { packageInfo } from '../../model/package-info.js';
 import type { CommandPackage } from './command-kit.js';
 import { NotInstalled, resolveFrom } from './not-installed.js';
 
-/** Packages that add commands, and what each command does: for `--help`, which does not load them. */
+/** The optional packages that add commands. The descriptions are repeated here so that `--help` does not load the packages. */
 const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'aisbf-check-lab': {
     lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
@@ -20,7 +20,7 @@ const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** Names and lines of all commands that other packages add. */
+/** The name and description of every command that an optional package adds. */
 export const addedCommands: readonly (readonly [string, string])[] = Object.values(PACKAGES).flatMap((commands) =>
   Object.entries(commands),
 );
@@ -29,9 +29,10 @@ const isCommandPackage = (module: unknown): module is CommandPackage =>
   typeof module === 'object' && module !== null && 'commands' in module && 'examine' in module;
 
 /**
- * Loads the package that adds a command: the one beside this package, or that of the project that the command is run in.
- * @returns undefined where no package adds it
- * @throws {NotInstalled}
+ * Loads the package that provides a command. It is resolved from this package first, then from the project in `cwd`.
+ * @param wantedBy the command that the error message names
+ * @returns undefined if no optional package provides the command
+ * @throws {NotInstalled} if the package is missing
  */
 export async function packageWith(command: string, cwd: string, wantedBy = command): Promise<CommandPackage | undefined> {
   const name = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command))?.[0];

@@ -2,10 +2,10 @@ import { createRequire } from 'node:module';
 import { inFull } from '../../diagnose/describe/suspect-names.js';
 import { EXIT } from '../process/exit-codes.js';
 
-/** These names are not ours on the public registry, so no message may advise installing them by name. */
+/** This project does not own these names on the public registry, so no message may advise installing them by name. */
 const OWN_PACKAGES: readonly string[] = ['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'];
 
-/** How to install packages, each given as `NAME` or `NAME@VERSION`. */
+/** Returns the instruction for installing packages, each given as `NAME` or `NAME@VERSION`. */
 export function installCommand(packages: readonly string[]): string {
   const includesOwn = packages.some((spec) => OWN_PACKAGES.includes(spec.replace(/@.*/, '')));
   return includesOwn
@@ -13,7 +13,7 @@ export function installCommand(packages: readonly string[]): string {
     : `npm install --save-dev ${packages.join(' ')}`;
 }
 
-/** Packages that a command needs, and that most others do not, are not installed. */
+/** A command needs optional packages that are not installed. */
 export class NotInstalled extends Error {
   override readonly name = 'NotInstalled';
   readonly exitCode = EXIT.crash;
@@ -21,8 +21,8 @@ export class NotInstalled extends Error {
   readonly install: string;
 
   /**
-   * @param packages the versions of each that fit
-   * @param beside packages that must be installed with them to find them
+   * @param packages the missing packages, with their supported versions
+   * @param beside other packages that must be installed with them, so that they can be resolved
    */
   constructor(command: string, packages: Readonly<Record<string, string>>, beside: Readonly<Record<string, string>> = {}) {
     const names = Object.keys(packages);
@@ -33,13 +33,13 @@ export class NotInstalled extends Error {
   }
 }
 
-/** The file of a module of another package, as modules at these places (file URLs) would load it; undefined where none finds it. */
-export function resolveFrom(module: string, places: readonly string[]): string | undefined {
-  for (const place of places) {
+/** Resolves a module from each of the file URLs in turn. Returns the first path found, or undefined. */
+export function resolveFrom(module: string, parentUrls: readonly string[]): string | undefined {
+  for (const parentUrl of parentUrls) {
     try {
-      return createRequire(place).resolve(module);
+      return createRequire(parentUrl).resolve(module);
     } catch {
-      // Not there; the caller says what to install.
+      // The next URL is tried. If none works, the caller tells the user what to install.
     }
   }
   return undefined;

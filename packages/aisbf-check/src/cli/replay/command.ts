@@ -3,7 +3,7 @@ import { allowances, list } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 import type { ReplayOptions } from './run.js';
 
-/** `replay RECORD`: whether what failed in a run is fixed now. */
+/** Defines `replay RECORD`, which reruns the failed test cases of a stored run to show whether they are fixed. */
 export function replayCommand(io: Io): Command {
   return new Command('replay')
     .description('probe the failed test cases of a run record again, and only those: are they fixed?')
@@ -12,11 +12,11 @@ export function replayCommand(io: Io): Command {
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm', allowances)
     .option('--test-case <ids>', 'only these test cases, as the report names them', list)
     .option('--node <ids>', 'only test cases of these nodes', list)
-    .option('--vantage <name>', 'of a record of several vantage points: only what failed from this one, where it is to be run')
+    .option('--vantage <name>', 'for a record of several vantage points: only what failed from this one; run the command there')
     .addOption(new Option('--via <way>', 'only requests that went this way').choices(['direct', 'balancer']))
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)')
     .option('--other-cluster', "replay on another cluster than the record's, such as a lab, or one that has moved")
-    .option('--json', 'print one JSON document on stdout instead of the lines')
+    .option('--json', 'print one JSON document on stdout instead of text')
     .action(async (path: string, options: ReplayOptions) => {
       const { replay } = await import('./run.js');
       await replay(path, options, io);

@@ -14,7 +14,7 @@ const judged = (result: Pick<TestResult, 'status' | 'code' | 'reason'>): JudgedC
 });
 const before = judged({ status: 'fail', code: 'refused', reason: 'it was refused' });
 
-test('each way in which a failed test case can end', () => {
+test('classifies every outcome of a replayed test case', () => {
   const cases = [
     judged({ status: 'pass', code: 'ok', reason: 'fine' }),
     judged({ status: 'fail', code: 'refused', reason: 'refused again' }),

@@ -1,18 +1,18 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
-/** What became of a test case that had failed. */
+/** The outcome of running a failed test case again. */
 export interface ReplayedCase {
   readonly id: CaseId;
   readonly outcome: 'fixed' | 'still-fails' | 'different' | 'cannot-replay';
-  /** What is wrong now, or why nobody can tell; empty where it is fixed. */
+  /** The current failure, or the reason why the test case could not run. Empty if it is fixed. */
   readonly why: string;
 }
 
 /**
  * Compares a failed test case with its replay.
  *
- * @param now undefined: the cluster file or this version of aisbf-check has it no more
+ * @param now the replayed test case, or undefined if the cluster file or this version of aisbf-check no longer has it
  */
 export function replayedCase({ id, verdict: before }: JudgedCase, now: JudgedCase | undefined): ReplayedCase {
   if (now === undefined)

@@ -18,17 +18,17 @@ import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 
-const WORDS: Readonly<Record<ReplayedCase['outcome'], string>> = {
+const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
   'still-fails': 'STILL FAILS',
   different: 'DIFFERENT',
   'cannot-replay': 'CANNOT REPLAY',
 };
-const WIDTH = Math.max(...Object.values(WORDS).map((word) => word.length)) + 2;
+const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((word) => word.length)) + 2;
 
-/** One line for each test case, then how many are fixed. Ends with a newline. */
+/** Renders one line for each test case, then the number of fixed ones. The text ends with a newline. */
 export function replayText(cases: readonly ReplayedCase[]): string {
-  const lines = cases.map(({ id, outcome, why }) => `${WORDS[outcome].padEnd(WIDTH)}${id}${why === '' ? '' : `  ${why}`}`);
+  const lines = cases.map(({ id, outcome, why }) => `${OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH)}${id}${why === '' ? '' : `  ${why}`}`);
   const fixed = cases.filter(({ outcome }) => outcome === 'fixed').length;
   return `${[...lines, '', `${fixed} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
 }
@@ -46,63 +46,67 @@ export interface ReplayOptions {
   readonly json?: true;
 }
 
-/** A test case without an entry is one of direct requests, unless it is of the balancer as such. */
+/** Applies the filter options. A test case that has a node but no `entry` counts as `direct` for `--via`. */
 function isWanted({ id, cell }: JudgedCase, { testCase, node, via }: ReplayOptions): boolean {
-  const way = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
+  const entry = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
   return (
     (testCase?.includes(id) ?? true) &&
     (node === undefined || (cell.node !== undefined && node.includes(cell.node))) &&
-    (via === undefined || way === via)
+    (via === undefined || entry === via)
   );
 }
 
-/** The cluster file that the run was given, if it is here and no other one is set. */
-function fileOf({ started: { cluster } }: RunRecord, { env, cwd }: Io): string | undefined {
-  const isHere = cluster.file !== undefined && env['AISBF_CHECK_CLUSTER'] === undefined && existsSync(resolve(cwd, cluster.file));
-  return isHere ? cluster.file : undefined;
+/** Returns the cluster file of the recorded run, if it exists on this machine and `AISBF_CHECK_CLUSTER` is not set. */
+function recordedClusterFile({ started: { cluster } }: RunRecord, { env, cwd }: Io): string | undefined {
+  const isUsable = cluster.file !== undefined && env['AISBF_CHECK_CLUSTER'] === undefined && existsSync(resolve(cwd, cluster.file));
+  return isUsable ? cluster.file : undefined;
 }
 
 /**
- * The run to replay: of several vantage points the one where this is run.
- * @throws {UsageError} where the record has several and none is named, or not the one that is
+ * Returns the run to replay. A merged record may hold runs from several vantage points (locations), and `--vantage` chooses one.
+ * @throws {UsageError} if the record has several and none is chosen, or it lacks the chosen one
  */
-function runFrom(record: RunRecord, vantage: string | undefined): RunRecord {
-  const places = record.merged?.by === 'vantage' ? record.merged.parts : [record];
-  const names = places.flatMap(({ started }) => started.vantage ?? []);
-  const own =
-    places.find(({ started }) => started.vantage === vantage) ?? (places.length === 1 && vantage === undefined ? record : undefined);
-  if (own !== undefined) return own;
-  const known =
+function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
+  const runs = record.merged?.by === 'vantage' ? record.merged.parts : [record];
+  const names = runs.flatMap(({ started }) => started.vantage ?? []);
+  const selected =
+    runs.find(({ started }) => started.vantage === vantage) ?? (runs.length === 1 && vantage === undefined ? record : undefined);
+  if (selected !== undefined) return selected;
+  const reason =
     names.length === 0
       ? 'it names no vantage point. Please omit --vantage'
       : `it is of ${names.join(' and ')}. Please run it at one of them, with --vantage ${names[0]}`;
-  throw new UsageError(`Failed to replay the record${vantage === undefined ? '' : ` from ${vantage}`}: ${known}.`);
+  throw new UsageError(`Failed to replay the record${vantage === undefined ? '' : ` from ${vantage}`}: ${reason}.`);
 }
 
-/** Addresses that are named of one cluster. */
+/** A message lists at most this many addresses of a cluster. */
 const MAX_ADDRESSES = 5;
 
-/** `shop at 10.0.0.10:80, 10.0.0.11:17765`. */
-function clusterWords(cluster: Cluster): string {
+/** Returns a description such as `shop at 10.0.0.10:80, 10.0.0.11:17765`. */
+function describeCluster(cluster: Cluster): string {
   const addresses = addressesOf(cluster);
   const hidden = addresses.length - MAX_ADDRESSES;
   if (addresses.length === 0) return cluster.name;
   return `${cluster.name} at ${addresses.slice(0, MAX_ADDRESSES).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }
 
-/** @throws {UsageError} where the record is of another cluster, and nobody said that this is meant */
-function demandSameCluster({ started }: RunRecord, cluster: Cluster, { otherCluster }: ReplayOptions): void {
+/** @throws {UsageError} if the record comes from another cluster and `--other-cluster` is not set */
+function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherCluster }: ReplayOptions): void {
   if (otherCluster === true || isSameCluster(started.cluster, cluster)) return;
   throw new UsageError(
-    `Failed to replay the record: it is of ${clusterWords(started.cluster)}, and the cluster file${cluster.file === undefined ? '' : ` ${cluster.file}`} names ${clusterWords(cluster)}. Please name the file of the recorded cluster (--cluster FILE). If you mean this one, such as a lab or a cluster that has moved, add --other-cluster.`,
+    `Failed to replay the record: it is of ${describeCluster(started.cluster)}, and the cluster file${cluster.file === undefined ? '' : ` ${cluster.file}`} names ${describeCluster(cluster)}. Please name the file of the recorded cluster (--cluster FILE). If you mean this one, such as a lab or a cluster that has moved, add --other-cluster.`,
   );
 }
 
-/** Probes again what failed in a stored run, and says of each test case whether it is fixed. */
+/** Runs the failed test cases of a stored run again, and prints for each one whether it is fixed. Exits 0 only if all are. */
 export async function replay(path: string, options: ReplayOptions, io: Io): Promise<void> {
-  const record = runFrom(await readNamedRecord(path, io.cwd), options.vantage);
-  const { cluster, checks } = await subjectOf({ cluster: options.cluster ?? fileOf(record, io), allow: options.allow, env: io.env });
-  demandSameCluster(record, cluster, options);
+  const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
+  const { cluster, checks } = await subjectOf({
+    cluster: options.cluster ?? recordedClusterFile(record, io),
+    allow: options.allow,
+    env: io.env,
+  });
+  assertSameCluster(record, cluster, options);
   const { view } = assess(record, checks, { now: io.now() });
   const failed = view.cells.filter(({ verdict }) => verdict.status === 'fail');
   const wanted = failed.filter((judged) => isWanted(judged, options));
@@ -111,24 +115,22 @@ export async function replay(path: string, options: ReplayOptions, io: Io): Prom
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
   const ids = new Set(wanted.map(({ id }) => id));
-  const to = recordPath(options.record, cluster, io);
-  io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${clusterWords(cluster)}\n`);
+  const newRecordPath = recordPath(options.record, cluster, io);
+  io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${describeCluster(cluster)}\n`);
   using interrupt = onInterrupt(io.stderr);
-  const { view: now } = await runChecks({
+  const { view: replayView } = await runChecks({
     cluster,
     checks: onlyCases(checks, ids),
     disambiguate: false,
     replayOf: basename(path),
-    record: to === undefined ? undefined : shortPath(to, io.cwd),
+    record: newRecordPath === undefined ? undefined : shortPath(newRecordPath, io.cwd),
     signal: interrupt.signal,
     onTestData: interrupt.onTestData,
   });
-  const cases = wanted.map((judged) =>
-    replayedCase(
-      judged,
-      now.cells.find(({ id }) => id === judged.id),
-    ),
-  );
+  const cases = wanted.map((failedCase) => {
+    const replayed = replayView.cells.find(({ id }) => id === failedCase.id);
+    return replayedCase(failedCase, replayed);
+  });
   io.stdout.write(options.json ? `${JSON.stringify({ version: 1, cases }, null, 2)}\n` : terminalText(replayText(cases)));
   io.end(cases.every(({ outcome }) => outcome === 'fixed') ? 0 : 1);
 }

@@ -4,19 +4,19 @@ import type { RunChecksOptions } from '../../../run/run-checks.js';
 import type { SeparateClusters } from './separate-clusters.js';
 
 /**
- * Reads the configuration of both clusters before the candidate's run, and returns the options of that run. The candidate is read apart from its
- * run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
+ * Reads the configuration of both clusters for `gate --against`, and returns the options for the run on the candidate (the cluster under
+ * test). The candidate is read separately from that run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
  */
 export async function readClusters(
   { candidate, reference, notes }: SeparateClusters,
   options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
 ): Promise<Pick<RunChecksOptions, 'cluster' | 'compared'>> {
-  const [ofCandidate, ofReference] = await Promise.all([
+  const [candidateSnapshot, referenceSnapshot] = await Promise.all([
     readConfiguration(candidate, options),
     reference.recorded ?? readConfiguration(reference.cluster, options),
   ]);
   const sourceKind = reference.recorded === undefined ? 'cluster-file' : 'record';
-  const compared = { candidate: ofCandidate, reference: ofReference, source: reference.source, sourceKind, notes } as const;
+  const compared = { candidate: candidateSnapshot, reference: referenceSnapshot, source: reference.source, sourceKind, notes } as const;
   const sharesForbiddenStore = compareClusters(compared, candidate).shared.some(({ isAllowed }) => !isAllowed);
   if (!sharesForbiddenStore || candidate.allow.length === 0) return { cluster: candidate, compared };
   const note = 'The run only read, because test data and cached responses would reach the other environment.';

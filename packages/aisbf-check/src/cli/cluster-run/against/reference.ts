@@ -16,7 +16,7 @@ import { shortPath } from '../../output/short-path.js';
 import { UsageError } from '../../process/exit-codes.js';
 import type { Io } from '../../process/io.js';
 
-/** The cluster that `--against` names. */
+/** The cluster that `gate --against` compares the tested cluster with. */
 export interface Reference {
   /** The value of `--against`. */
   readonly source: string;
@@ -50,7 +50,7 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
 
 /**
  * Loads the cluster file or run record that `--against` names.
- * @param options those of the gate: `--proxy` applies to both clusters
+ * @param options the options of `gate`; `--proxy` applies to both clusters
  */
 export async function loadReference(source: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
   if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))

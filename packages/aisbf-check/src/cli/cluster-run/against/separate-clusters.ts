@@ -5,11 +5,14 @@ import type { Cluster, ClusterNode, Neighbour } from '../../../cluster-file/clus
 import { UsageError } from '../../process/exit-codes.js';
 import type { Reference } from './reference.js';
 
-/** A candidate whose run sends nothing to the reference, and a reference without the candidate's nodes. */
+/**
+ * The two clusters of `gate --against`: the candidate is tested, and the reference is only read for comparison.
+ * No address of the candidate leads to the reference, and the reference lists none of the candidate's nodes.
+ */
 export interface SeparateClusters {
   readonly candidate: Cluster;
   readonly reference: Reference;
-  /** The report lists these parts, which were removed from the two cluster files. */
+  /** Notes for the report about the parts that were removed from the two cluster files. */
   readonly notes: readonly string[];
 }
 
@@ -28,7 +31,7 @@ function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters
   return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes } }, notes: [...notes, note] };
 }
 
-/** Until the switch, a balancer that blue and green share sends every request to blue. */
+/** In a blue-green deployment, a shared balancer sends every request to the old cluster until the switch. */
 function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   if (candidate.entry === undefined || !isAmong({ ...candidate.entry, id: 'balancer' }, reference.cluster))
     return { candidate, reference, notes };
@@ -43,7 +46,7 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
   return { candidate: omit(candidate, ['entry']), reference, notes: [...notes, note] };
 }
 
-/** The probe of a neighbour is a chat. */
+/** Probing a neighbour (another environment in the cluster file) sends a chat, which the reference must not receive. */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const { nodes, entry, environment } = reference.cluster;
   const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => addressOf(url));
@@ -56,14 +59,16 @@ function withoutNeighbourProbes({ candidate, reference, notes }: SeparateCluster
   return { candidate: { ...candidate, neighbours }, reference, notes: [...notes, ...skipped] };
 }
 
+const withoutRoutesToReference = (clusters: SeparateClusters): SeparateClusters => withoutNeighbourProbes(withoutSharedBalancer(clusters));
+
 /**
  * Removes from the candidate every address that leads to the reference, so that `--allow` has no effect there.
  * @throws {UsageError} if the two cannot be separated
  */
 export function separateClusters(candidate: Cluster, reference: Reference): SeparateClusters {
   const clusters = { candidate, reference, notes: [] };
-  if (reference.recorded === undefined) return withoutNeighbourProbes(withoutSharedBalancer(withoutCandidateNodes(clusters)));
-  // A record with one of the candidate's nodes shows the same cluster before a deployment in place.
+  if (reference.recorded === undefined) return withoutRoutesToReference(withoutCandidateNodes(clusters));
+  // If the record has one of the candidate's nodes, it shows the same cluster before an in-place deployment.
   const isSameCluster = candidate.nodes.some((node) => isAmong(node, { nodes: reference.cluster.nodes }));
-  return isSameCluster ? clusters : withoutNeighbourProbes(withoutSharedBalancer(clusters));
+  return isSameCluster ? clusters : withoutRoutesToReference(clusters);
 }

@@ -6,7 +6,7 @@ import type { Caller, Traffic, Usage } from './read-traffic.js';
 /** A route with real traffic. */
 export interface CalledRoute {
   readonly model: ModelRef;
-  /** The user whose own route it is. A global route has no owner. */
+  /** The user who owns the route. A global route has no owner. */
   readonly owner?: string;
   /** The users who called it. Calls with a global token add no name. */
   readonly usernames: readonly string[];
@@ -18,7 +18,7 @@ const rotationOf = (id: string, caller: Caller | undefined): ModelRef => ({
   id,
 });
 
-/** The route that the client asked for. `provider_id` and `model_name` of a rotation's row name the member that answered. */
+/** Returns the route that the client requested. In a rotation's row, `provider_id` and `model_name` name the member that served it. */
 function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage, caller: Caller | undefined): ModelRef {
   if (autoselect_id) return { kind: caller?.autoselects.includes(autoselect_id) ? 'user-autoselect' : 'autoselect', id: autoselect_id };
   if (rotation_id) return rotationOf(rotation_id, caller);
@@ -30,7 +30,7 @@ function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage,
 const isTestInsert = ({ provider_id, model_name }: Usage): boolean => model_name === 'test' && provider_id.startsWith('test-');
 
 /**
- * The routes that clients called, the busiest first.
+ * Returns the routes that clients called according to AISBF's `token_usage` table, the busiest first.
  * @param testUser the dedicated test user, whose calls are those of this tool
  */
 export function calledRoutes({ usage, callers }: Traffic, testUser: string | undefined): readonly CalledRoute[] {

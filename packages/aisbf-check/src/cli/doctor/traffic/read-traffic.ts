@@ -40,7 +40,7 @@ const usageSchema = z.object({
   calls: z.coerce.number(),
 });
 
-/** Rows of `token_usage` that differ only in their time and size, counted. Calls with a global token have no user. */
+/** A group of `token_usage` rows with the same user and route. Calls with a global token have no user. */
 export type Usage = z.infer<typeof usageSchema>;
 
 /** A user who made calls, with the ids of that user's own providers, rotations and autoselects. */
@@ -60,16 +60,17 @@ export interface Traffic {
 const rowsOf = (observation: Observation | undefined): readonly Row[] =>
   observation?.outcome.kind === 'answered' && observation.outcome.answer.kind === 'sql' ? observation.outcome.answer.rows : [];
 
-/** A row does not say whether its route is the user's own or a global one of the same id, so the users' tables must tell. */
+/** Reads the names and routes of users. A usage row does not show whether its route is the user's own or a global one with the same id. */
 function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   if (userIds.length === 0) return new Map();
-  const list = userIds.map(() => '?').join(', ');
-  const owned = (kind: string) => select(kind, `SELECT user_id, ${kind}_id AS id FROM user_${kind}s WHERE user_id IN (${list})`, userIds);
+  const placeholders = userIds.map(() => '?').join(', ');
+  const selectOwned = (kind: string) =>
+    select(kind, `SELECT user_id, ${kind}_id AS id FROM user_${kind}s WHERE user_id IN (${placeholders})`, userIds);
   const [users, providers, rotations, autoselects] = yield* observeAll([
-    select('users', `SELECT id, username FROM users WHERE id IN (${list})`, userIds),
-    owned('provider'),
-    owned('rotation'),
-    owned('autoselect'),
+    select('users', `SELECT id, username FROM users WHERE id IN (${placeholders})`, userIds),
+    selectOwned('provider'),
+    selectOwned('rotation'),
+    selectOwned('autoselect'),
   ]);
   return new Map(
     rowsOf(users).map(({ id, username }) => {
@@ -80,7 +81,7 @@ function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   );
 }
 
-/** Reads the recent calls from the declared MySQL. Returns the result of the probe if `token_usage` cannot be read. */
+/** Reads the recent calls from AISBF's `token_usage` table in MySQL. Returns the failed probe result if the table cannot be read. */
 export function* readTraffic(): Judging<Traffic | ProbeResult> {
   const observation = yield* observe(USAGE_REQUEST);
   const failure = withoutResponse(USAGE_REQUEST, observation.outcome);

@@ -3,7 +3,7 @@ import { parseModel } from '../../../contracts/model-grammar.js';
 import { plural } from '../../../report/words.js';
 import type { CalledRoute } from './called-routes.js';
 
-/** A double-quoted YAML string. Characters that a terminal would hide or act on are escaped too, so that a copy has the same value. */
+/** Quotes text for YAML. Characters that a terminal would hide or act on are escaped too, so that a copy has the same value. */
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?<=##)\[/gu, (character) =>
     character
@@ -36,7 +36,10 @@ function unusedName(wanted: string, taken: Set<string>): string {
   return name;
 }
 
-/** One line of a spec file for each route. A route that no declared identity can call becomes a comment, so that the lines always load. */
+/**
+ * Suggests a one-line YAML spec (a user-written test) for each route.
+ * A route that no declared identity can call becomes a comment, so that the lines always load.
+ */
 export function specLines(routes: readonly CalledRoute[], cluster: Cluster): readonly string[] {
   const takenNames = new Set(cluster.specs?.map(({ name }) => name));
   return routes.map((route) => {

@@ -25,7 +25,7 @@ function summaryOf(called: number, uncovered: number): string {
   return `no spec covers ${uncovered} of ${plural(called, 'route')} in ${SAMPLE}${listed}`;
 }
 
-/** Finds the routes that applications call and that nothing tests. */
+/** Builds the check with which `doctor` finds the routes that applications call and that no spec tests. */
 export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
   defineCheck<DoctorKind>({
     id: TITLE,

@@ -97,7 +97,7 @@ describe('coverage', () => {
   });
 });
 
-test('names from the database stay text', () => {
+test('escapes names from the database', () => {
   const hostile = ['a"},x:{#\'\\', 'two\n- name: lines', '{{unique}}', 'esc\u001b[2J\u202e'];
   const lines = linesFor(hostile.map((model_name) => row({ model_name })));
   expect(lines.join('')).not.toMatch(/[\p{Cc}\p{Cf}]/u);

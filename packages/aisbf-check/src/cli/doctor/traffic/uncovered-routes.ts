@@ -26,7 +26,7 @@ function modelOf({ action }: SpecStep): string | undefined {
 
 /** A skipped spec tests nothing, and a step that expects a refusal does not show that its route works. */
 function testedChats({ routes, specs = [] }: Cluster): readonly TestedChat[] {
-  const ofSpecs = specs
+  const specChats = specs
     .filter(({ skip }) => skip === undefined)
     .flatMap(({ steps, identities }) =>
       steps.flatMap((step) => {
@@ -34,10 +34,10 @@ function testedChats({ routes, specs = [] }: Cluster): readonly TestedChat[] {
         return model === undefined ? [] : [{ model, identities: step.as === undefined ? identities : [step.as] }];
       }),
     );
-  return [...routes, ...ofSpecs];
+  return [...routes, ...specChats];
 }
 
-/** Keys of the routes that a chat may reach. For a user, `rotation:ID` also means that user's own rotation of this id. */
+/** Returns the keys of the routes that a chat may reach. For a user, `rotation:ID` also means that user's own rotation with this id. */
 function keysOf(model: ModelRef, identity: Identity | undefined): readonly string[] {
   const name = modelName(model);
   const owner = identity?.username;
@@ -48,7 +48,7 @@ function keysOf(model: ModelRef, identity: Identity | undefined): readonly strin
 
 const routeKey = (name: string, owner: string | undefined): string => JSON.stringify([name, owner]);
 
-/** The called routes that neither a spec nor a `routes` entry sends a chat to. */
+/** Returns the routes with real traffic that no spec and no `routes` entry of the cluster file sends a chat to. */
 export function uncoveredRoutes(called: readonly CalledRoute[], cluster: Cluster): readonly CalledRoute[] {
   const identityById = new Map(cluster.identities.map((identity) => [identity.id, identity]));
   const covered = new Set(

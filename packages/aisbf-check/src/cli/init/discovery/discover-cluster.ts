@@ -10,28 +10,28 @@ import { lookAtBalancer, lookAtNode } from './public-endpoints.js';
 import { keysIn } from './redis.js';
 import { lookAtListings, lookAtToken, lookAtUserToken } from './tokens.js';
 
-/** All that `init` sends. What needs a variable is only used where that is set. */
+/** All requests that `init` sends to learn about a cluster. A method that takes an environment variable needs it to be set. */
 export interface Look {
   /** The TLS settings that `nodes` and `balancer` have found so far, by address. */
   readonly tls: Readonly<Record<string, TlsAnswer>>;
   nodes(urls: readonly string[]): Promise<readonly NodeSight[]>;
   balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerSight[]>;
-  /** Each node's response to a global token, with the models that it lists to it. */
+  /** Tries a global token on each node, and returns the models that the node lists. */
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenSight[]>;
-  /** Each node's response to a user's token, on a path that names no listing. */
+  /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenSight[]>;
-  /** A user's own routes, of one node. Only for a dedicated test user, or by consent: the node keeps what that user has as it is now. */
+  /** Reads a user's routes from one node, which then freezes that user's configuration. It needs a dedicated test user, or consent. */
   listings(user: UserAnswer, url: string): Promise<UserSight>;
   redisKeys(variable: string): Promise<RedisSight>;
 }
 
-const numbered = (urls: readonly string[]) => urls.map((url, index) => ({ id: `n${index + 1}`, url }));
+const withNumberedIds = (urls: readonly string[]) => urls.map((url, index) => ({ id: `n${index + 1}`, url }));
 
 async function addressesOf(url: string): Promise<readonly string[]> {
   const { hostname, port, protocol } = new URL(url);
   const { addresses } = await resolveName(hostname.replace(/^\[(.*)\]$/, '$1'));
-  const ending = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
-  return addresses.map((address) => (address.includes(':') ? `[${address}]:${ending}` : `${address}:${ending}`));
+  const effectivePort = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
+  return addresses.map((address) => (address.includes(':') ? `[${address}]:${effectivePort}` : `${address}:${effectivePort}`));
 }
 
 export interface LookOptions {
@@ -45,45 +45,45 @@ export interface LookOptions {
 
 type Draft = Parameters<typeof draftCluster>[0];
 
-/** Looks at a real cluster, with the values of variables that `env` has. */
+/** Creates the discovery for a real cluster. Tokens and URLs are read from `env`. */
 export function lookAt(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: LookOptions): Look {
   const tls: Record<string, TlsAnswer> = {};
   const draft = (answers: Draft) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
   /** Finds the TLS settings for all later requests to an address. Returns why its certificate is not accepted, if it is not. */
   const establishTrust = async (url: string): Promise<string | undefined> => {
     if (!isHttps(url)) return undefined;
-    const handshake: Handshake = (settings) => handshakeWith(draft({ nodes: numbered([url]), tls: { [url]: settings } }), signal);
+    const handshake: Handshake = (settings) => handshakeWith(draft({ nodes: withNumberedIds([url]), tls: { [url]: settings } }), signal);
     const trust = await findTrust(handshake, caFiles);
     if (trust.tls !== undefined) tls[url] = trust.tls;
     return trust.problem;
   };
-  const toEach = async <T>(
+  const onEachNode = async <T>(
     urls: readonly string[],
-    more: Omit<Draft, 'nodes'>,
-    each: (get: Get, id: string, url: string) => Promise<T>,
+    extraAnswers: Omit<Draft, 'nodes'>,
+    probeNode: (get: Get, id: string, url: string) => Promise<T>,
   ): Promise<readonly T[]> => {
     if (urls.length === 0) return [];
-    const nodes = numbered(urls);
-    return withGet(draft({ nodes, ...more }), signal, (get) => Promise.all(nodes.map(({ id, url }) => each(get, id, url))));
+    const nodes = withNumberedIds(urls);
+    return withGet(draft({ nodes, ...extraAnswers }), signal, (get) => Promise.all(nodes.map(({ id, url }) => probeNode(get, id, url))));
   };
   return {
     tls,
     nodes: async (urls) => {
       const problems = await Promise.all(urls.map(establishTrust));
-      const sights = await toEach(urls, {}, async (get, id, url) => lookAtNode(get, id, url, await addressesOf(url)));
-      return sights.map((sight, index) => (problems[index] === undefined ? sight : { ...sight, problem: problems[index] }));
+      const discovered = await onEachNode(urls, {}, async (get, id, url) => lookAtNode(get, id, url, await addressesOf(url)));
+      return discovered.map((node, index) => (problems[index] === undefined ? node : { ...node, problem: problems[index] }));
     },
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
-      return withGet(draft({ nodes: numbered(nodes), entry: { url } }), signal, (get) => lookAtBalancer(get, nodes.length));
+      return withGet(draft({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) => lookAtBalancer(get, nodes.length));
     },
-    globalToken: (globalToken, urls) => toEach(urls, { globalToken }, lookAtToken),
-    userToken: (user, urls) => toEach(urls, { user }, (get, id, url) => lookAtUserToken(get, id, url, user)),
+    globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, lookAtToken),
+    userToken: (user, urls) => onEachNode(urls, { user }, (get, id, url) => lookAtUserToken(get, id, url, user)),
     listings: async (user, url) => {
-      const [sight] = await toEach([url], { user }, (get, id) => lookAtListings(get, id, user));
-      return sight ?? { problem: 'it was not sent', routes: [] };
+      const [listing] = await onEachNode([url], { user }, (get, id) => lookAtListings(get, id, user));
+      return listing ?? { problem: 'it was not sent', routes: [] };
     },
-    redisKeys: (variable) => keysIn(draftCluster({ nodes: numbered(['http://node.invalid']), redis: { url: variable } }, env, file)),
+    redisKeys: (variable) => keysIn(draftCluster({ nodes: withNumberedIds(['http://node.invalid']), redis: { url: variable } }, env, file)),
   };
 }

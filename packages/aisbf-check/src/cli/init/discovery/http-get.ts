@@ -9,16 +9,16 @@ import { secretsOf, Tokens } from '../../../probe/transports/tokens.js';
 import { Trace } from '../../../probe/transports/trace.js';
 import { Redactor } from '../../../record/redact.js';
 
-/** A response, with secrets taken out of it, or why there is none. */
+/** A response with its secrets redacted, or the reason why there is none. */
 export type Got =
   | { readonly ok: true; readonly answer: ResponseView; readonly headers: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly why: string };
 
-/** Sends one GET on a connection of its own. */
+/** Sends one GET request on a new connection. */
 export type Get = (to: Destination, path: string, bearer?: Bearer) => Promise<Got>;
 
-/** Where the class says it better than the library does; of TLS and the rest the library's words are the better ones. */
-const WORDS: Readonly<Partial<Record<ErrorClass, string>>> = {
+/** These messages are clearer than those of the HTTP library. For other errors, such as TLS, the library's message is used. */
+const ERROR_MESSAGES: Readonly<Partial<Record<ErrorClass, string>>> = {
   refused: 'connection refused',
   'connect-timeout': 'the connection timed out',
   'headers-timeout': 'no response in time',
@@ -29,7 +29,7 @@ const WORDS: Readonly<Partial<Record<ErrorClass, string>>> = {
   closed: 'the connection was closed without a response',
 };
 
-function jsonOf(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return parseJson(text);
   } catch {
@@ -37,21 +37,21 @@ function jsonOf(text: string): unknown {
   }
 }
 
-/** Requests to one cluster as a run sends them: its time limits, its connections, no redirect followed. GET is all that it can send. */
+/** Calls `use` with a GET function for the cluster, and closes its connections afterwards. As in a run, time limits apply and redirects are not followed. */
 export async function withGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: Get) => Promise<T>): Promise<T> {
-  // A signal of its own: what listens to it goes with it.
-  const ended = AbortSignal.any([signal]);
+  // With a derived signal, the listeners do not pile up on the caller's signal.
+  const derivedSignal = AbortSignal.any([signal]);
   const redactor = new Redactor(secretsOf(cluster));
-  const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, ended);
+  const probe = new HttpProbe(cluster, new Tokens(cluster, redactor), `aisbf-check/${packageInfo().version}`, derivedSignal);
   const trace = new Trace();
   const get: Get = async (to, path, bearer = { kind: 'none' }) => {
     const request: HttpRequest = { kind: 'http', key: path, effect: 'read', factors: {}, to, bearer, method: 'GET', path, fresh: true };
     const { outcome } = await probe.send(request, trace.next());
-    if (outcome.kind === 'unanswered') return { ok: false, why: WORDS[outcome.class] ?? redactor.text(outcome.message) };
+    if (outcome.kind === 'unanswered') return { ok: false, why: ERROR_MESSAGES[outcome.class] ?? redactor.text(outcome.message) };
     if (outcome.kind === 'withheld' || outcome.answer.kind !== 'http') return { ok: false, why: 'it was not sent' };
     const { status, headers, body } = outcome.answer;
     const text = redactor.text(body);
-    return { ok: true, headers, answer: { status, contentType: headers['content-type'] ?? '', body: text, json: jsonOf(text) } };
+    return { ok: true, headers, answer: { status, contentType: headers['content-type'] ?? '', body: text, json: tryParseJson(text) } };
   };
   try {
     return await use(get);

@@ -1,11 +1,11 @@
-/** What a node showed to somebody without a token. */
+/** The facts that `init` learns about a node without a token. */
 export interface NodeSight {
   readonly url: string;
-  /** Why there is no answer, or why it is not AISBF's; left out: it is an AISBF node. */
+  /** The reason why the address is not a working AISBF node. Undefined if it is one. */
   readonly problem?: string;
-  /** Response headers of its public page. */
+  /** The response headers of its public page. */
   readonly headers: Readonly<Record<string, string>>;
-  /** `host:port` that it gives as its own, as a redirect to its login shows it. */
+  /** The `host:port` that the node uses for itself in the redirect to its login page. */
   readonly ownAddress?: string;
   /** Addresses that its host name resolves to, with the port. */
   readonly addresses: readonly string[];
@@ -14,22 +14,22 @@ export interface NodeSight {
   readonly autoselects: readonly string[];
 }
 
-/** One response of the balancer to the request that {@link NodeSight} is from. */
+/** One response that `init` received through the load balancer. */
 export interface BalancerSight {
-  /** Why there is none. */
+  /** The reason why the request failed. */
   readonly problem?: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** As in {@link NodeSight}: whichever node responded says so itself. */
+  /** The `host:port` that the responding node uses for itself in the redirect to its login page. */
   readonly ownAddress?: string;
 }
 
-/** What a node said to a token. */
+/** The result of trying a token on one node. */
 export interface TokenSight {
   readonly url: string;
   readonly accepted: boolean;
-  /** In words, where it did not accept it. */
+  /** The reason why the token was not accepted. */
   readonly why?: string;
-  /** Models that it lists, to a global token only. */
+  /** The models that the node lists. Empty for a user's token. */
   readonly models: readonly string[];
   /** Rotations and autoselects without members, as models. Only a global token shows them. */
   readonly emptyRoutes?: readonly string[];
@@ -44,10 +44,10 @@ export interface UserSight {
   readonly role?: 'user' | 'admin';
 }
 
-/** Names of keys in Redis, as far as a bounded scan went. */
+/** The key names that a bounded scan of Redis found. */
 export interface RedisSight {
   readonly problem?: string;
   readonly keys: readonly string[];
-  /** True: there are more keys than the scan looked at. */
+  /** True if the scan stopped before it had seen all keys. */
   readonly truncated: boolean;
 }

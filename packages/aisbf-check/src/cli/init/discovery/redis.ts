@@ -2,10 +2,10 @@ import type { Cluster } from '../../../cluster-file/cluster.js';
 import { RedisProbe } from '../../../probe/transports/stores/redis-probe.js';
 import type { RedisSight } from './observations.js';
 
-/** Names that show a prefix: of the nodes' own keys, and of their response cache. Both are sought by SCAN, up to the file's own bound. */
+/** These patterns match the nodes' state keys and their response cache, whose names show the two prefixes. */
 const PATTERNS = ['*aisbf:provider_*', '*endpoint:*|model:*'] as const;
 
-/** Names of keys in Redis that AISBF writes; never a value. */
+/** Scans Redis for the names of keys that AISBF writes, up to the cluster's scan limit. It never reads a value. */
 export async function keysIn(cluster: Cluster): Promise<RedisSight> {
   const probe = new RedisProbe(cluster);
   try {

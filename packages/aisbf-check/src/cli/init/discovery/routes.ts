@@ -2,7 +2,7 @@ import { emptyAutoselects, hasNoProviders, rotationPath, rotationsListedEmpty } 
 import { autoselectsOf, rotationsOf } from '../../../contracts/listings.js';
 
 /**
- * The rotations and autoselects of one node that have no members, as models.
+ * Returns the rotations and autoselects (AISBF's groups of models) of one node that have no members, as `rotation:ID` or `autoselect:ID`.
  * @param read returns the JSON of a GET with a global token, or undefined
  */
 export async function readEmptyRoutes(read: (path: string) => Promise<unknown>): Promise<readonly string[]> {

@@ -8,7 +8,7 @@ import type { Get, Got } from './http-get.js';
 import type { TokenSight, UserSight } from './observations.js';
 import { readEmptyRoutes } from './routes.js';
 
-const WORDS: Readonly<Partial<Record<Refusal, string>>> = {
+const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
   'unknown-token': 'the token is unknown',
   'user-token-on-global-path': "this is a user's token, not one of the nodes' configuration",
   'global-token-on-user-path': "this is a token of the nodes' configuration, not a user's",
@@ -17,57 +17,57 @@ const WORDS: Readonly<Partial<Record<Refusal, string>>> = {
   'authentication-off': 'authentication is disabled on this node',
 };
 
-function whyNot(got: Got): string {
-  if (!got.ok) return got.why;
-  const refusal = refusalOf(got.answer);
-  return (refusal === undefined ? undefined : WORDS[refusal]) ?? `HTTP ${got.answer.status}`;
+function failureReason(result: Got): string {
+  if (!result.ok) return result.why;
+  const refusal = refusalOf(result.answer);
+  return (refusal === undefined ? undefined : REFUSAL_MESSAGES[refusal]) ?? `HTTP ${result.answer.status}`;
 }
 
-/** What a node lists to a global token: reading it freezes nobody's configuration. */
+/** Tries a global token on a node for `init`, and reads the models that it lists. This freezes no user's configuration. */
 export async function lookAtToken(get: Get, id: string, url: string): Promise<TokenSight> {
   const bearer = { kind: 'identity', id: 'ops' } as const;
   const listed = await get({ kind: 'node', id }, '/v1/models', bearer);
-  if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: whyNot(listed), models: [] };
+  if (!listed.ok || listed.answer.status !== 200) return { url, accepted: false, why: failureReason(listed), models: [] };
   const emptyRoutes = await readEmptyRoutes(async (path) => {
-    const got = await get({ kind: 'node', id }, path, bearer);
-    return got.ok ? got.answer.json : undefined;
+    const result = await get({ kind: 'node', id }, path, bearer);
+    return result.ok ? result.answer.json : undefined;
   });
   return { url, accepted: true, models: modelIdsOf(listed.answer.json), emptyRoutes };
 }
 
-/** Whether a node lets a user in, by a path that names no listing: nothing is read, nothing frozen. */
+/** Tries a user's token on a node. The request does not read the user's configuration, so the node does not freeze it. */
 export async function lookAtUserToken(get: Get, id: string, url: string, { username }: UserAnswer): Promise<TokenSight> {
-  const { path, accepted } = userProbe(username);
-  const got = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
-  const isIn = got.ok && got.answer.status === accepted && refusalOf(got.answer) === undefined;
-  return isIn ? { url, accepted: true, models: [] } : { url, accepted: false, why: whyNot(got), models: [] };
+  const { path, accepted: acceptedStatus } = userProbe(username);
+  const result = await get({ kind: 'node', id }, path, { kind: 'identity', id: username });
+  const isAccepted = result.ok && result.answer.status === acceptedStatus && refusalOf(result.answer) === undefined;
+  return isAccepted ? { url, accepted: true, models: [] } : { url, accepted: false, why: failureReason(result), models: [] };
 }
 
-const members = z.array(z.unknown()).optional().catch(undefined);
-const entries = z.record(
+const membersSchema = z.array(z.unknown()).optional().catch(undefined);
+const entriesSchema = z.record(
   z.string(),
-  z.looseObject({ source: z.string().optional().catch(undefined), providers: members, available_models: members }),
+  z.looseObject({ source: z.string().optional().catch(undefined), providers: membersSchema, available_models: membersSchema }),
 );
-const KINDS = [
+const LISTINGS = [
   ['providers', 'provider'],
   ['rotations', 'rotation'],
   ['autoselects', 'autoselect'],
 ] as const;
 
-/** Below the path of a user's chats. */
+/** A user's listings share their path prefix with the user's chat endpoint. */
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
-/** What a user has, of one node, and whether the node shows that user what is global too: only to the role admin (docs/internals/aisbf 1.4). */
+/** Reads a user's routes from one node. It also infers the role, because only admins see global routes (docs/internals/aisbf 1.4). */
 export async function lookAtListings(get: Get, id: string, { username }: UserAnswer): Promise<UserSight> {
   const routes: string[] = [];
   const emptyRoutes: string[] = [];
   let seesGlobal = false;
-  for (const [listing, kind] of KINDS) {
-    const got = await get({ kind: 'node', id }, listingPath(username, listing), { kind: 'identity', id: username });
-    const listed = got.ok ? z.looseObject({ [listing]: entries }).safeParse(got.answer.json).data?.[listing] : undefined;
-    const read = entries.safeParse(listed);
-    if (!read.success) return { problem: `${listing}: ${whyNot(got)}`, routes };
-    for (const [name, entry] of Object.entries(read.data)) {
+  for (const [listing, kind] of LISTINGS) {
+    const result = await get({ kind: 'node', id }, listingPath(username, listing), { kind: 'identity', id: username });
+    const listed = result.ok ? z.looseObject({ [listing]: entriesSchema }).safeParse(result.answer.json).data?.[listing] : undefined;
+    const parsed = entriesSchema.safeParse(listed);
+    if (!parsed.success) return { problem: `${listing}: ${failureReason(result)}`, routes };
+    for (const [name, entry] of Object.entries(parsed.data)) {
       const model = `${entry.source === 'global' ? '' : 'user-'}${kind}:${name}`;
       if (entry.source === 'global') seesGlobal = true;
       else routes.push(model);
