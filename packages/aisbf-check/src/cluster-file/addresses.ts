@@ -1,6 +1,6 @@
 import type { ClusterNode } from './cluster.js';
 
-/** An address as it is dialled: case of the host, default port, protocol and a trailing slash make no difference. */
+/** Normalises a URL to `host:port/path` for comparison. It ignores the case of the host, the protocol and a trailing slash. */
 export function addressOf(url: string): string {
   try {
     const { protocol, hostname, port, pathname } = new URL(url);
@@ -15,29 +15,29 @@ interface DeclaredAddress {
   readonly host?: string;
 }
 
-/** What says which cluster it is. */
+/** The fields of a cluster file that identify the cluster. */
 export interface ClusterPlaces {
   readonly name: string;
   readonly entry?: DeclaredAddress;
   readonly nodes: readonly (DeclaredAddress & Pick<ClusterNode, 'id'>)[];
 }
 
-/** Places behind one address may be told apart by the Host header. */
-const placeOf = ({ url, host }: DeclaredAddress): string => (host === undefined ? addressOf(url) : `${addressOf(url)} (${host})`);
+/** Several targets may share one address and differ only in the Host header. */
+const addressWithHost = ({ url, host }: DeclaredAddress): string => (host === undefined ? addressOf(url) : `${addressOf(url)} (${host})`);
 
-/** Exports have such names in place of every address. */
-const isKnown = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);
+/** An exported record replaces every address with a name that ends in `.invalid`. */
+const isRealAddress = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);
 
-/** Where the balancer and the nodes of a cluster are, the balancer first. Empty: its record is an export, which holds no address. */
+/** Returns the addresses of the balancer and the nodes, the balancer first. The list is empty for an exported record. */
 export const addressesOf = ({ entry, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] =>
-  [...new Set([...(entry === undefined ? [] : [entry]), ...nodes].map(placeOf))].filter(isKnown);
+  [...new Set([...(entry === undefined ? [] : [entry]), ...nodes].map(addressWithHost))].filter(isRealAddress);
 
 /**
- * Whether two cluster files are of one cluster: names are given twice, and a node comes or moves now and then, but one address stays. Where the
- * addresses of one are not known, by the names.
+ * Whether two cluster files describe the same cluster. One shared address is enough, because nodes are added and moved, and names are not
+ * unique. If either has no addresses, the names of the cluster and its nodes decide.
  */
-export function isSameCluster(one: ClusterPlaces, other: ClusterPlaces): boolean {
-  const [known, others] = [addressesOf(one), addressesOf(other)];
-  if (known.length > 0 && others.length > 0) return known.some((address) => others.includes(address));
-  return one.name === other.name && one.nodes.some(({ id }) => other.nodes.some((node) => node.id === id));
+export function isSameCluster(first: ClusterPlaces, second: ClusterPlaces): boolean {
+  const [firstAddresses, secondAddresses] = [addressesOf(first), addressesOf(second)];
+  if (firstAddresses.length > 0 && secondAddresses.length > 0) return firstAddresses.some((address) => secondAddresses.includes(address));
+  return first.name === second.name && first.nodes.some(({ id }) => second.nodes.some((node) => node.id === id));
 }

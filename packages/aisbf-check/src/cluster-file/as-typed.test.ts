@@ -63,7 +63,7 @@ const SOURCES = ['"${T}"', '{ file: t }'];
 const tokenFrom = (source: string, text: string) =>
   parseCluster(user('a', source), { file: 'c.yaml', env: { T: text }, readFile: () => text }).identities[0]?.token.reveal();
 
-test.each(['"tok"', "'tok'\r\n", '“tok”', '\ntok\n', 'tok\u200b\u00a0', 'Bearer tok'])('the token is taken out of %j', (text) => {
+test.each(['"tok"', "'tok'\r\n", '“tok”', '\ntok\n', 'tok\u200b\u00a0', 'Bearer tok'])('the token is extracted from %j', (text) => {
   expect(SOURCES.map((source) => tokenFrom(source, text))).toEqual(['tok', 'tok']);
 });
 

@@ -20,22 +20,22 @@ import { notifySchema } from './notify-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import type { ValueSources } from './value-sources.js';
 
-/** Prefixes that released nodes use where nothing is configured (docs/internals/aisbf 5.1). */
+/** The default key prefixes of released nodes (docs/internals/aisbf 5.1). */
 const DEFAULT_CACHE_PREFIX = 'aisbf:';
 const DEFAULT_RESPONSE_PREFIX = 'aisbf:response:';
 
-/** More than anybody sends to a chat, and what a run may hold in memory. */
-const LARGEST_BODY = 64 * 1024 * 1024;
+/** This exceeds any real chat request, and still fits into the memory of a run. */
+const MAX_REQUEST_BODY_BYTES = 64 * 1024 * 1024;
 
 const optional = z.exactOptional;
 
 const reprieve = {
   reason: text.describe('Why this is tolerated.'),
   link: optional(z.url('not a valid URL')).describe('The address of a ticket.'),
-  expires: date.describe('YYYY-MM-DD, the last day it holds.'),
+  expires: date.describe('The last day on which it applies, as YYYY-MM-DD.'),
 };
 
-/** A whole number with a default, in the unit that its key ends with. */
+/** A positive integer with a default. The name of the key states the unit. */
 const limit = (value: number) => positive.default(value);
 
 const limits = z.strictObject({
@@ -47,37 +47,39 @@ const limits = z.strictObject({
   requestTimeoutMs: limit(DEFAULT_TIMEOUTS_MS.requestTimeoutMs).describe(
     'Total time of one request, connection to last byte. Applies to chats only if you set it.',
   ),
-  maxBodyBytes: limit(16 * 1024 * 1024).describe('Most of one response that is held. Of long listings only ids and the like are.'),
+  maxBodyBytes: limit(16 * 1024 * 1024).describe(
+    'Maximum size of one response in memory. Long listings are reduced to the fields that checks read.',
+  ),
   perNode: limit(4).describe('Maximum concurrent requests to one node.'),
   inAll: limit(256).describe('Maximum concurrent requests of the whole run.'),
   storeTimeoutMs: limit(5_000).describe('Time for one MySQL statement or Redis command, in milliseconds.'),
-  maxScannedKeys: limit(10_000).describe('Most Redis keys one sweep looks at.'),
-  maxClockSkewMs: limit(5_000).describe('How far the clocks of nodes, Redis and MySQL may be apart.'),
+  maxScannedKeys: limit(10_000).describe('Maximum number of Redis keys in one scan.'),
+  maxClockSkewMs: limit(5_000).describe('Maximum difference between the clocks of nodes, Redis and MySQL.'),
   observeMs: z
     .int()
     .min(0)
     .default(10_000)
-    .describe('How long a run that may spend observes the nodes at least: it sees only outages that fall into that time.'),
-  minCertificateDays: limit(14).describe('Days that a certificate must hold still; fewer are a warning.'),
+    .describe('Minimum time for which a run with the permission spends observes the nodes. It sees only outages within that time.'),
+  minCertificateDays: limit(14).describe('A certificate that expires in fewer days causes a warning.'),
 });
 
 const expectation = z.strictObject({
   status: z.int().min(100).max(599).default(200).describe('The HTTP status of the response.'),
   schema: optional(z.enum(judgedSchemaNames)).describe('The shipped schema that the response must fit. Default: chat.'),
-  prompt: optional(z.string().min(1)).describe('What the chat asks, after a unique prefix that bypasses the response cache.'),
+  prompt: optional(z.string().min(1)).describe('The prompt of the chat. It gets a unique prefix that bypasses the response cache.'),
   content: optional(regularExpression).describe('Regular expression that the text of the response must match.'),
-  maxLatencyMs: optional(positive).describe('The longest time to the whole response, in milliseconds.'),
-  maxTokens: optional(positive).describe('Limit of one response, in tokens of usage.total_tokens.'),
+  maxLatencyMs: optional(positive).describe('Maximum time until the response is complete, in milliseconds.'),
+  maxTokens: optional(positive).describe('Maximum usage.total_tokens of one response.'),
   streaming: optional(z.boolean()).describe('true: the route is also tested with a stream.'),
 });
 
 const budget = z
   .strictObject({
-    requests: optional(count).describe('Most requests of a run.'),
-    completions: optional(count).describe('Most completions of a run.'),
-    tokens: optional(count).describe('Most tokens (usage.total_tokens) of a run.'),
-    cost: optional(amount).describe('Most money of a run, in the currency of costPerMillionTokens.'),
-    costPerMillionTokens: optional(amount).describe('Most that a million tokens cost on any route.'),
+    requests: optional(count).describe('Maximum number of requests in a run.'),
+    completions: optional(count).describe('Maximum number of completions in a run.'),
+    tokens: optional(count).describe('Maximum number of tokens (usage.total_tokens) in a run.'),
+    cost: optional(amount).describe('Maximum cost of a run, in the currency of costPerMillionTokens.'),
+    costPerMillionTokens: optional(amount).describe('The highest price of a million tokens on any route.'),
   })
   .refine(({ cost, costPerMillionTokens }) => cost === undefined || costPerMillionTokens !== undefined, {
     path: ['cost'],
@@ -89,14 +91,14 @@ const convergence = z.strictObject({
   inProduction: z
     .boolean()
     .default(false)
-    .describe('True: changes may be tried although the name of the environment means production (prod, prd, live).'),
+    .describe('true: checks may make changes although the name of the environment means production (prod, prd, live).'),
 });
 
 const route = z.strictObject({
   id: id.describe('The name of the route in tests and findings.'),
-  model: model.describe('In either grammar: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
+  model: model.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
   identities: z.array(id).min(1, 'is missing: which identity calls this route?').describe('Ids of the identities whose apps call it.'),
-  expect: expectation.prefault({}).describe('What the response must be like.'),
+  expect: expectation.prefault({}).describe('The conditions that the response must meet.'),
   timeoutMs: optional(positive).describe('How long to wait for one chat of this route. Default: 60000.'),
   forceStream: optional(z.boolean()).describe(
     'true: send the stream of expect.streaming even if it may put an Ollama provider into cooldown on all nodes.',
@@ -120,8 +122,8 @@ const consistencyItem = z.strictObject({
 });
 
 /**
- * The form of a cluster file; its output is a `Cluster`. Leaves look up what they name outside the file while they are parsed,
- * so that a missing variable is found in the same go as a misspelt key.
+ * Returns the schema of a cluster file. It resolves environment variables and token files while it parses, so that a missing variable is
+ * reported together with a misspelt key.
  */
 export function clusterSchema(sources: ValueSources) {
   const { token, tokenIfSet, password, httpUrl, httpUrlIfSet, storeUrl, path, proxy } = outsideLeaves(sources);
@@ -134,10 +136,10 @@ export function clusterSchema(sources: ValueSources) {
   const identity = z.strictObject({
     id: id.describe('The name by which routes and specs refer to this identity. Default: its username.'),
     kind: z.enum(['global', 'user']).describe("global: listed in the nodes' configuration. user: a row of the shared database."),
-    username: optional(text).describe('Of a user identity: as in the database, to the letter.'),
+    username: optional(text).describe('For a user identity: the user name, exactly as in the database.'),
     scope: optional(z.enum(['api', 'mcp', 'both'])).describe('The scope that the token should have.'),
     role: optional(z.enum(['user', 'admin'])).describe('The role of the user. Only an admin can call global routes.'),
-    harness: optional(z.boolean()).describe('True on the one identity made for this tool.'),
+    harness: optional(z.boolean()).describe('true: this is the dedicated test user (at most one). Checks write only its rows.'),
     token,
   });
   const identityOrAccount = z.strictObject({
@@ -145,14 +147,14 @@ export function clusterSchema(sources: ValueSources) {
     kind: z
       .enum(['global', 'user', 'dashboard'])
       .describe("global: listed in the nodes' configuration. user: a row of the shared database. dashboard: an account of the dashboard."),
-    token: optional(token).describe('Of a global or user identity.'),
-    password: optional(password).describe('Of a dashboard identity.'),
+    token: optional(token).describe('The API token of a global or user identity.'),
+    password: optional(password).describe('The password of a dashboard identity.'),
   });
   const mysqlUrl = (key: string) => storeUrl(['mysql:', 'mariadb:'], `mysql.${key}`);
   return z.strictObject({
-    name: id.describe('What the cluster is called in reports.'),
+    name: id.describe('The name of the cluster in reports.'),
     environment: id.default('production').describe('The name of the environment. Names with prod, prd or live mean production.'),
-    contract: z.enum(['auto', 'aisbf-0.99', 'playbook']).default('auto').describe('What a node promises; auto: detected.'),
+    contract: z.enum(['auto', 'aisbf-0.99', 'playbook']).default('auto').describe('The behaviour to expect of a node. auto: detect it.'),
     release: optional(z.string().regex(/^\d+\.\d+\.\d+$/, "must be a release such as '0.99.87'")).describe(
       'The release of AISBF whose known defects apply. Default: detected.',
     ),
@@ -166,7 +168,7 @@ export function clusterSchema(sources: ValueSources) {
           "true: the balancer keeps a dashboard session on the node that created it, so nodes need not accept each other's sessions.",
         ),
         upstreamHeader: optional(headerName).describe('The response header in which the balancer names the node.'),
-        maxBodyBytes: optional(z.int().min(1024).max(LARGEST_BODY)).describe(
+        maxBodyBytes: optional(z.int().min(1024).max(MAX_REQUEST_BODY_BYTES)).describe(
           'The largest request body that clients may send. One request of that size is sent, which no provider gets.',
         ),
         host: optional(text).describe('The Host header to send in place of the host of the address.'),
@@ -180,9 +182,11 @@ export function clusterSchema(sources: ValueSources) {
           url: httpUrl.describe('The address of the node.'),
           host: optional(text).describe('The Host header to send in place of the host of the address.'),
           tls: optional(tls).describe('TLS settings for this address.'),
-          drain: optional(z.strictObject(reprieve)).describe('Declared to be drained: not probed, its absence is no finding.'),
+          drain: optional(z.strictObject(reprieve)).describe(
+            'Marks the node as drained: it is not probed, and its absence is not a finding.',
+          ),
           standby: optional(z.boolean()).describe(
-            'true: the balancer may send it nothing for now (backup, canary, blue and green, another region). false: it has to.',
+            'true: the balancer need not send it traffic (backup, canary, blue-green, another region). false: it must get traffic.',
           ),
           workers: optional(positive).describe('How many processes serve this address, as set by WEB_CONCURRENCY or uvicorn --workers.'),
           mysqlHost: optional(text).describe('The client host under which MySQL sees this node.'),
@@ -216,7 +220,7 @@ export function clusterSchema(sources: ValueSources) {
         responseCache: optional(z.boolean()).describe(
           'true: the nodes keep their response cache there. false: it is off, or in memory, and not tested.',
         ),
-        maxTtlSeconds: positive.default(86_400).describe('The longest acceptable life of a cached response.'),
+        maxTtlSeconds: positive.default(86_400).describe('Maximum acceptable TTL of a cached response.'),
       }),
     ).describe('The cache that all nodes share.'),
     proxy: optional(proxy),
@@ -240,14 +244,14 @@ export function clusterSchema(sources: ValueSources) {
       .describe('Other environments on the same MySQL or Redis.'),
     rateLimit: optional(
       z.strictObject({
-        requests: positive.describe('Most requests of one token in a window.'),
+        requests: positive.describe('Maximum number of requests with one token in a window.'),
         windowSeconds: positive.default(60).describe('The length of the window.'),
         counted: z.enum(['node', 'cluster']).describe('node: each node counts for itself. cluster: all count together.'),
-        identity: identity.describe('Used for nothing else: its limit is spent.'),
+        identity: identity.describe('An identity that is used for nothing else, because the check exhausts its limit.'),
       }),
     ).describe('The rate limit that the nodes should apply to a client.'),
     routes: z.array(route).default([]).describe('The routes that your applications call. Each is tested on every node.'),
-    consistency: z.array(consistencyItem).default([]).describe('Responses that all nodes must return alike.'),
+    consistency: z.array(consistencyItem).default([]).describe('Responses that must be the same on all nodes.'),
     specs: optional(z.union([text, z.array(z.union([text, specInPlace]))])).describe(
       'Folders, files and globs of spec files, relative to this file, or specs in place. "!PATH" excludes files.',
     ),
@@ -259,8 +263,8 @@ export function clusterSchema(sources: ValueSources) {
         'Permissions beyond reading. spends: completions. mutates: changes as the test user. harm: repeated calls to a failing provider.',
       ),
     require: optional(z.array(id)).describe('Ids of checks that must have a result. Default: all that the permissions allow.'),
-    budget: optional(budget).describe('The most that one run may send and spend.'),
-    convergence: optional(convergence).describe('How soon changes must show, and whether they may be made here.'),
+    budget: optional(budget).describe('Limits on what one run may send and spend.'),
+    convergence: optional(convergence).describe('How soon every node must show a change, and whether checks may make changes here.'),
     notify: optional(notifySchema({ token: tokenIfSet, httpUrl: httpUrlIfSet })),
     waivers: z
       .array(
@@ -280,5 +284,5 @@ export function clusterSchema(sources: ValueSources) {
 
 export type ClusterSchema = ReturnType<typeof clusterSchema>;
 
-/** The form alone, for the JSON Schema that editors read: nothing is looked up. */
+/** Returns the schema without access to variables or files, for generating the JSON Schema that editors read. */
 export const clusterFileSchema = (): ClusterSchema => clusterSchema({ env: {}, folder: '.', readFile: () => '' });

@@ -16,21 +16,22 @@ export interface ClusterNode {
   readonly id: string;
   /** Base address, without a trailing slash. */
   readonly url: string;
-  /** Host header to send instead of the address's own. */
+  /** The Host header to send instead of the host in `url`. */
   readonly host?: string;
   readonly tls?: Tls;
-  /** Present: declared to be drained, so it is not asked and its absence is no finding. */
+  /** Marks the node as drained: it is not probed, and its absence is not a finding. */
   readonly drain?: Reprieve;
-  /** True: the balancer may send it nothing for now. False: it has to. Left out: who knows. */
+  /** True if the balancer need not send it traffic, false if it must, and absent if that is unknown. */
   readonly standby?: boolean;
   /** How many processes serve this address. If it is left out, several processes are a warning. */
   readonly workers?: number;
-  /** The host MySQL sees this node connect from: a supporting fact only. */
+  /** The client host under which MySQL sees this node. It is used only as supporting evidence. */
   readonly mysqlHost?: string;
-  /** How the balancer's header names this node, where that is neither its id nor its host:port. */
+  /** The node's name in the balancer's header, if that is neither its id nor its host:port. */
   readonly upstream?: string;
 }
 
+/** A caller with an API token. */
 export interface Identity {
   readonly id: string;
   /** `global`: listed in the nodes' configuration. `user`: a row of the shared database. */
@@ -38,23 +39,24 @@ export interface Identity {
   readonly username?: string;
   readonly scope?: 'api' | 'mcp' | 'both';
   readonly role?: 'user' | 'admin';
-  /** True on the one identity made for this tool: rows are written and listings read for it only. */
+  /** True for the dedicated test user. Checks write rows and read listings for this user only. */
   readonly harness?: boolean;
   readonly token: Secret;
 }
 
-/** An account of the dashboard, to be logged in to as a person does. In the cluster file an identity of kind `dashboard`. */
+/** A login for the web dashboard. In the cluster file it is an identity of kind `dashboard`. */
 export interface DashboardAccount {
   readonly id: string;
   readonly username: string;
   readonly password: Secret;
 }
 
+/** The load balancer in front of the nodes. */
 export interface Entry {
   readonly url: string;
   /** True if the balancer keeps a dashboard session on the node that created it. */
   readonly stickySessions?: boolean;
-  /** Response header that names the upstream that answered. */
+  /** The response header in which the balancer names the node that served the request. */
   readonly upstreamHeader?: string;
   /** The largest request body that clients may send through it. */
   readonly maxBodyBytes?: number;
@@ -65,35 +67,35 @@ export interface Entry {
 export interface MysqlTarget {
   readonly url: Secret;
   readonly writeUrl?: Secret;
-  /** An account with the nodes' own grants, to see what they see. */
+  /** An account with the same grants as the nodes, for testing what they can access. */
   readonly nodesAccount?: Secret;
   /** True if the nodes keep their response cache in MySQL. */
   readonly responseCache?: boolean;
-  /** Of every account; left out: no TLS. */
+  /** Applies to all three accounts. Without it, no TLS is used. */
   readonly tls?: Tls;
 }
 
 export interface RedisTarget {
   readonly url: Secret;
-  /** True: the variable that names `url` holds only a part of it, such as the password. */
+  /** True if the environment variable behind `url` holds only a part of it, such as the password. */
   readonly isUrlComposed?: boolean;
-  /** Left out: `rediss://` trusts the authorities of the system, `redis://` uses no TLS. */
+  /** Without it, `rediss://` trusts the system's certificate authorities, and `redis://` uses no TLS. */
   readonly tls?: Tls;
   readonly cachePrefix: string;
   readonly responsePrefix: string;
-  /** True: nodes keep responses there. False: the response cache is off, or elsewhere. Left out: who knows. */
+  /** True if the nodes cache responses in this Redis, false if they do not, and absent if that is unknown. */
   readonly responseCache?: boolean;
-  /** Longest life of a response-cache entry that is in order, in seconds. */
+  /** The maximum acceptable TTL of a cached response. */
   readonly maxTtlSeconds: number;
 }
 
-/** Another environment on the same stores. */
+/** Another environment that uses the same MySQL or Redis. */
 export interface Neighbour {
   /** The environment's name, e.g. `staging`. */
   readonly name: string;
   readonly cachePrefix?: string;
   readonly responsePrefix?: string;
-  /** One of its nodes and an identity to ask through, if we may; `model` is what to ask for, in either grammar. */
+  /** How to send a chat through that environment: one of its nodes, an identity and a model. */
   readonly probe?: { readonly url: string; readonly tls?: Tls; readonly identity: Identity; readonly model: string };
 }
 
@@ -102,13 +104,13 @@ export interface Expectation {
   readonly status: number;
   /** Name of a contract schema, default `chat`. */
   readonly schema?: string;
-  /** What the chat asks; default: to answer with one word. */
+  /** The prompt of the chat. The default requests a one-word reply. */
   readonly prompt?: string;
-  /** Regular expression the answer's text must match. */
+  /** A regular expression that the text of the response must match. */
   readonly content?: string;
-  /** Longest time to the whole answer, in milliseconds. */
+  /** The maximum time until the response is complete. */
   readonly maxLatencyMs?: number;
-  /** Most that one answer may cost, in tokens of `usage.total_tokens`. */
+  /** The maximum `usage.total_tokens` of one response. */
   readonly maxTokens?: number;
   readonly streaming?: boolean;
 }
@@ -128,12 +130,12 @@ export interface Route {
   readonly forceStream?: boolean;
 }
 
-/** The declarative form of agreement: read `request` of every node, project, compare. */
+/** A request that is sent to every node. A part of each response is compared across the nodes, with `value`, or with the rows of `sql`. */
 export interface ConsistencyItem {
   readonly id: string;
   /** `GET /path`, with `{username}` filled from the identity. */
   readonly request: string;
-  /** Identity id; left out: no token. */
+  /** The id of the identity whose token is sent. Without it, no token is sent. */
   readonly as?: string;
   /** JMESPath; default: the whole body. */
   readonly project?: string;
@@ -148,74 +150,76 @@ export interface Limits {
   readonly connectTimeoutMs: number;
   readonly headersTimeoutMs: number;
   readonly bodyTimeoutMs: number;
-  /** Whole time one request may take, connection to last byte. */
+  /** The total time of one request, from connecting to the last byte. */
   readonly requestTimeoutMs: number;
-  /** The time-outs that the cluster file sets. They also apply to chats, which otherwise have their own. Left out: all three apply. */
+  /** The time-outs that the cluster file sets. They also apply to chats, which otherwise have their own. If it is absent, all three apply. */
   readonly declaredTimeouts?: readonly TimeoutKey[];
   readonly maxBodyBytes: number;
+  /** The maximum number of concurrent requests to one node. */
   readonly perNode: number;
+  /** The maximum number of concurrent requests in total. */
   readonly inAll: number;
   readonly storeTimeoutMs: number;
-  /** Most keys one SCAN sweep looks at. */
+  /** The maximum number of Redis keys in one scan. */
   readonly maxScannedKeys: number;
-  /** How far clocks of nodes and stores may be apart. */
+  /** The maximum difference between the clocks of nodes and stores. */
   readonly maxClockSkewMs: number;
-  /** A run that may spend observes the nodes at least so long. */
+  /** The minimum time for which a run with the permission `spends` observes the nodes. */
   readonly observeMs: number;
-  /** Days that a certificate must hold still, or it is a warning. */
+  /** A certificate that expires in fewer days causes a warning. */
   readonly minCertificateDays: number;
 }
 
-/** How changes are held to arrive, and whether they may be made here at all. */
+/** The settings of the checks that change the cluster and wait for the nodes to show the change. */
 export interface Convergence {
-  /** Every node shows a change so soon after it was made. */
+  /** Every node must show a change within this time. */
   readonly withinSeconds: number;
   /** True: changes may be made here although the name of the environment means production. */
   readonly inProduction: boolean;
 }
 
-/** How often a client may ask, as the cluster is meant to count it. */
+/** The rate limit that the cluster should apply to a client. */
 export interface RateLimit {
-  /** Most requests of one token in a window. */
+  /** The maximum number of requests with one token in a window. */
   readonly requests: number;
   readonly windowSeconds: number;
   /** `node`: each node counts for itself, so n nodes let n times as many through. `cluster`: all count together. */
   readonly counted: 'node' | 'cluster';
-  /** Used for nothing else: its limit is spent. */
+  /** An identity that is used for nothing else, because the check exhausts its limit. */
   readonly identity: Identity;
 }
 
 /** One HTTP proxy. */
 export interface ProxyServer {
-  /** Scheme, host and port; its credentials are not in it. */
+  /** The scheme, host and port, without credentials. */
   readonly url: string;
-  /** `user:password` of it; left out: it is asked without. */
+  /** The credentials as `user:password`, if the proxy needs them. */
   readonly login?: Secret;
 }
 
-/** How probes over HTTP leave this machine. Without it they go directly, whatever the environment says. */
+/** The proxies for HTTP probes. Without this setting probes go directly, even if the environment has proxy variables. */
 export interface ProxySetting {
-  /** Who declared it: the cluster file, or whoever started the run. */
+  /** Whether it comes from the cluster file or from `--proxy`. */
   readonly by: 'file' | 'option';
-  /** Where its address comes from: it was written, or the environment's proxy variables were declared to hold. */
+  /** Whether the address was written out, or taken from the proxy variables of the environment. */
   readonly source: 'url' | 'env';
-  /** For `http://` addresses; left out: they are reached directly. */
+  /** The proxy for `http://` addresses. Without it they are reached directly. */
   readonly http?: ProxyServer;
   /** For `https://` addresses. */
   readonly https?: ProxyServer;
-  /** Hosts that are reached directly, as NO_PROXY names them. */
+  /** The hosts that are reached directly, in the syntax of NO_PROXY. */
   readonly noProxy: readonly string[];
 }
 
-/** The most that one run may take. */
+/** Limits on what one run may send and spend. */
 export interface Budget {
   readonly requests?: number;
   readonly completions?: number;
   /** Tokens, as `usage.total_tokens` counts them. */
   readonly tokens?: number;
-  /** Money, in whatever currency the price is written. */
+  /** The maximum cost, in the currency of `costPerMillionTokens`. */
   readonly cost?: number;
-  /** Most that a million tokens cost on any route; `cost` is counted by it. */
+  /** The highest price of a million tokens on any route. The cost of a run is computed from it. */
   readonly costPerMillionTokens?: number;
 }
 
@@ -225,45 +229,45 @@ export interface Waiver extends Reprieve {
   readonly culprits: readonly string[];
 }
 
-/** Who is told of findings, by `aisbf-check nightly`. Addresses that let anyone write there are secrets. */
+/** Where `aisbf-check nightly` sends notifications. URLs that grant write access are secrets. */
 export interface Notify {
-  /** An ongoing finding is told of again after so long. */
+  /** An ongoing finding is reported again after this time. */
   readonly remindAfterHours: number;
   /** An incoming webhook of Slack. */
   readonly slack?: Secret;
   /** A webhook of a Teams workflow. */
   readonly teams?: Secret;
-  /** Gets JSON, signed where there is a key. */
+  /** Receives JSON, which is signed if there is a key. */
   readonly webhook?: { readonly url: Secret; readonly key?: Secret };
   readonly pagerduty?: { readonly routingKey: Secret; readonly url: string };
   readonly email?: { readonly smtp: Secret; readonly from: string; readonly to: readonly string[] };
-  /** An issue for each finding: opened, commented, closed. */
+  /** Opens, comments on and closes an issue for each finding. */
   readonly github?: { readonly repository: string; readonly token: Secret; readonly api: string };
 }
 
-/** The cluster file, checked and resolved. Nothing in it is a secret's value but inside {@link Secret}. */
+/** A validated cluster file with its variables resolved. Every secret in it is wrapped in a {@link Secret}. */
 export interface Cluster {
-  /** Where it is written, as the command line says; absent: where it is found without. */
+  /** The path of the file as the command line gave it. It is absent if the file is found without `--cluster`. */
   readonly file?: string;
   readonly name: string;
   /** The cluster's own environment name, default `production`. */
   readonly environment: string;
   readonly contract: 'auto' | 'aisbf-0.99' | 'playbook';
-  /** A release such as `0.99.87` whose quirks hold; left out: found by asking. */
+  /** The release of AISBF whose known defects apply, such as `0.99.87`. If it is absent, the release is detected. */
   readonly release?: string;
   /** False if authentication is disabled on every node, on purpose. */
   readonly authentication?: boolean;
   readonly entry?: Entry;
   readonly nodes: readonly ClusterNode[];
   readonly identities: readonly Identity[];
-  /** Identities of kind `dashboard`; left out: none. */
+  /** The identities of kind `dashboard`. */
   readonly dashboards?: readonly DashboardAccount[];
   readonly mysql?: MysqlTarget;
   readonly redis?: RedisTarget;
-  /** Left out: probes go directly. */
+  /** Without it, probes go directly. */
   readonly proxy?: ProxySetting;
   readonly neighbours: readonly Neighbour[];
-  /** Left out: nothing is promised of client rate limits. */
+  /** Without it, no client rate limit is expected. */
   readonly rateLimit?: RateLimit;
   readonly routes: readonly Route[];
   readonly consistency: readonly ConsistencyItem[];
@@ -273,14 +277,14 @@ export interface Cluster {
   readonly shortForms?: readonly ShortForm[];
   readonly limits: Limits;
   readonly allow: readonly Allowance[];
-  /** Check ids that must be evaluated; left out: all that can pass with what is allowed. */
+  /** The ids of the checks that must be evaluated. The default is all checks that the permissions allow. */
   readonly require?: readonly string[];
   readonly budget?: Budget;
-  /** Left out: {@link DEFAULT_CONVERGENCE}. */
+  /** The default is {@link DEFAULT_CONVERGENCE}. */
   readonly convergence?: Convergence;
   readonly waivers: readonly Waiver[];
   /** The differences that do not fail `gate --against`. It is absent if the file lacks the key. */
   readonly acceptedDifferences?: readonly AcceptedDifference[];
-  /** Left out: no one. It is in no record. */
+  /** It is never written to a run record. */
   readonly notify?: Notify;
 }

@@ -10,7 +10,7 @@ const named = z.looseObject({ id: text, name: text });
 const store = z.looseObject({ responseCache: anything }).optional().catch(undefined);
 const identity = z.looseObject({ id: text, kind: text, username: anything, harness: anything, token: anything, password: anything });
 
-/** As much of the file as cross-checks read, tolerant of everything else: they run on files that have other problems too. */
+/** The fields that the cross-checks read. The schema accepts invalid values, because the checks also run on files with other problems. */
 const outline = z.looseObject({
   authentication: anything,
   mysql: store,
@@ -36,101 +36,107 @@ const outline = z.looseObject({
 
 type Outline = z.infer<typeof outline>;
 
-/** What no single key can tell: ids used twice, ids that nothing has, keys that need one another. */
+/** Validates the rules of a cluster file that span several keys: duplicate ids, references to unknown ids, and keys that depend on each other. */
 export function crossCheck(value: unknown): readonly Finding[] {
   const parsed = outline.safeParse(value, { jitless: true });
   if (!parsed.success) return [];
   const file = parsed.data;
   return [
-    ...duplicates(
+    ...findDuplicates(
       'nodes',
       'id',
       file.nodes.map((node) => node.id),
     ),
-    ...duplicates(
+    ...findDuplicates(
       'identities',
       'id',
-      file.identities.map((one) => one.id),
+      file.identities.map((entry) => entry.id),
     ),
-    ...duplicates(
+    ...findDuplicates(
       'routes',
       'id',
       file.routes.map((route) => route.id),
     ),
-    ...duplicates(
+    ...findDuplicates(
       'neighbours',
       'name',
       file.neighbours.map((neighbour) => neighbour.name),
     ),
-    ...duplicates(
+    ...findDuplicates(
       'consistency',
       'id',
       file.consistency.map((item) => item.id),
     ),
-    ...file.identities.flatMap((one, index) => [
-      ...username(one, ['identities', index]),
-      ...credential(one, ['identities', index], file.authentication !== false),
+    ...file.identities.flatMap((entry, index) => [
+      ...checkUsername(entry, ['identities', index]),
+      ...checkCredentials(entry, ['identities', index], file.authentication !== false),
     ]),
-    ...usersWithoutAuthentication(file),
-    ...twoResponseCaches(file),
+    ...checkUsersNeedAuthentication(file),
+    ...checkSingleResponseCache(file),
     ...file.neighbours.flatMap(({ probe }, index) =>
-      probe?.identity ? username(probe.identity, ['neighbours', index, 'probe', 'identity']) : [],
+      probe?.identity ? checkUsername(probe.identity, ['neighbours', index, 'probe', 'identity']) : [],
     ),
-    ...(file.rateLimit?.identity ? username(file.rateLimit.identity, ['rateLimit', 'identity']) : []),
-    ...harness(file),
-    ...references(file),
-    ...consistency(file),
+    ...(file.rateLimit?.identity ? checkUsername(file.rateLimit.identity, ['rateLimit', 'identity']) : []),
+    ...checkSingleTestUser(file),
+    ...checkIdentityReferences(file),
+    ...checkConsistencyItems(file),
   ];
 }
 
-/** Where each id stands first. `indexOf` for each would take quadratic time in a long list. */
+/** Maps each id to its first index. Calling `indexOf` for each would take quadratic time in a long list. */
 const firstIndexes = (ids: readonly string[]): ReadonlyMap<string, number> =>
   new Map(ids.map((id, index) => [id, index] as const).reverse());
 
-function duplicates(list: string, key: string, ids: readonly string[]): readonly Finding[] {
-  const firstAt = firstIndexes(ids);
+function findDuplicates(list: string, key: string, ids: readonly string[]): readonly Finding[] {
+  const firstIndexById = firstIndexes(ids);
   return ids.flatMap((id, index) => {
-    const first = firstAt.get(id);
+    const first = firstIndexById.get(id);
     if (id === '' || first === index) return [];
     return [{ path: [list, index, key], at: 'value', message: `${id} is already the ${key} of ${list}[${first}]` } satisfies Finding];
   });
 }
 
-function username(one: Outline['identities'][number], path: readonly (string | number)[]): readonly Finding[] {
-  if (one.kind !== 'user' || one.username !== undefined) return [];
+function checkUsername(entry: Outline['identities'][number], path: readonly (string | number)[]): readonly Finding[] {
+  if (entry.kind !== 'user' || entry.username !== undefined) return [];
   return [{ path: [...path, 'username'], at: 'value', message: 'is missing: which user owns this token?' }];
 }
 
-function credential(one: Outline['identities'][number], path: readonly (string | number)[], needsToken: boolean): readonly Finding[] {
-  if (!['global', 'user', 'dashboard'].includes(one.kind)) return [];
-  const [needed, foreign] = one.kind === 'dashboard' ? (['password', 'token'] as const) : (['token', 'password'] as const);
+function checkCredentials(
+  entry: Outline['identities'][number],
+  path: readonly (string | number)[],
+  needsToken: boolean,
+): readonly Finding[] {
+  if (!['global', 'user', 'dashboard'].includes(entry.kind)) return [];
+  const [needed, forbidden] = entry.kind === 'dashboard' ? (['password', 'token'] as const) : (['token', 'password'] as const);
   const missing = (key: string, why: string): Finding => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
   return [
-    ...(one[needed] === undefined && (needsToken || needed === 'password') ? [missing(needed, `a ${one.kind} identity needs one`)] : []),
-    ...(one[foreign] === undefined
+    ...(entry[needed] === undefined && (needsToken || needed === 'password')
+      ? [missing(needed, `a ${entry.kind} identity needs one`)]
+      : []),
+    ...(entry[forbidden] === undefined
       ? []
-      : [{ path: [...path, foreign], at: 'key' as const, message: `a ${one.kind} identity takes no ${foreign}: remove it` }]),
-    ...(one.kind === 'dashboard' && one.username === undefined ? [missing('username', 'which dashboard account logs in?')] : []),
-    ...(one.kind === 'dashboard' && one.harness !== undefined
+      : [{ path: [...path, forbidden], at: 'key' as const, message: `a ${entry.kind} identity takes no ${forbidden}: remove it` }]),
+    ...(entry.kind === 'dashboard' && entry.username === undefined ? [missing('username', 'which dashboard account logs in?')] : []),
+    ...(entry.kind === 'dashboard' && entry.harness !== undefined
       ? [{ path: [...path, 'harness'], at: 'key' as const, message: 'only a user identity can be the dedicated test user' }]
       : []),
   ];
 }
 
-function usersWithoutAuthentication({ authentication, identities }: Outline): readonly Finding[] {
+function checkUsersNeedAuthentication({ authentication, identities }: Outline): readonly Finding[] {
   if (authentication !== false) return [];
   const message = 'a node without authentication knows no user: remove this identity, or authentication: false';
   return identities.flatMap(({ kind }, index) => (kind === 'user' ? [{ path: ['identities', index], at: 'value', message }] : []));
 }
 
-function twoResponseCaches({ mysql, redis }: Outline): readonly Finding[] {
+function checkSingleResponseCache({ mysql, redis }: Outline): readonly Finding[] {
   if (mysql?.responseCache !== true || redis?.responseCache !== true) return [];
   return [{ path: ['mysql', 'responseCache'], at: 'value', message: 'redis.responseCache is true as well: nodes have one response cache' }];
 }
 
-function harness({ identities }: Outline): readonly Finding[] {
-  // A global identity may be it by mistake: that is for the checks to find on the nodes, not for the file's reader to refuse.
-  const [first, ...others] = identities.flatMap((one, index) => (one.harness === true ? [index] : []));
+function checkSingleTestUser({ identities }: Outline): readonly Finding[] {
+  // A global identity that is marked as the test user is accepted here. The checks detect that mistake on the nodes.
+  const [first, ...others] = identities.flatMap((entry, index) => (entry.harness === true ? [index] : []));
   return others.map((index) => ({
     path: ['identities', index, 'harness'],
     at: 'value',
@@ -138,33 +144,37 @@ function harness({ identities }: Outline): readonly Finding[] {
   }));
 }
 
-function references({ identities, routes, consistency }: Outline): readonly Finding[] {
-  const known = identities.flatMap((one) => (one.id === '' || one.kind === 'dashboard' ? [] : [one.id]));
-  const unknown = (id: string, path: readonly (string | number)[]): readonly Finding[] =>
+function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly Finding[] {
+  const known = identities.flatMap((entry) => (entry.id === '' || entry.kind === 'dashboard' ? [] : [entry.id]));
+  const checkKnown = (id: string, path: readonly (string | number)[]): readonly Finding[] =>
     id === '' || known.includes(id) ? [] : [{ path, at: 'value', message: `no identity has the id ${id}${didYouMean(id, known)}` }];
   return [
-    ...routes.flatMap((route, r) => route.identities.flatMap((id, i) => unknown(id, ['routes', r, 'identities', i]))),
+    ...routes.flatMap((route, r) => route.identities.flatMap((id, i) => checkKnown(id, ['routes', r, 'identities', i]))),
     ...routes.flatMap((route, r) => {
-      const firstAt = firstIndexes(route.identities);
+      const firstIndexById = firstIndexes(route.identities);
       return route.identities.flatMap((id, i): readonly Finding[] =>
-        id === '' || firstAt.get(id) === i ? [] : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
+        id === '' || firstIndexById.get(id) === i
+          ? []
+          : [{ path: ['routes', r, 'identities', i], at: 'value', message: `${id} is listed twice` }],
       );
     }),
-    ...consistency.flatMap((item, c) => unknown(item.as, ['consistency', c, 'as'])),
+    ...consistency.flatMap((item, c) => checkKnown(item.as, ['consistency', c, 'as'])),
   ];
 }
 
-function consistency({ consistency: items, identities }: Outline): readonly Finding[] {
+function checkConsistencyItems({ consistency: items, identities }: Outline): readonly Finding[] {
   return items.flatMap((item, index): readonly Finding[] => {
-    const at = (key: string, message: string): readonly Finding[] => [{ path: ['consistency', index, key], at: 'value', message }];
-    const asker = identities.find((one) => one.id === item.as);
+    const problemAt = (key: string, message: string): readonly Finding[] => [{ path: ['consistency', index, key], at: 'value', message }];
+    const caller = identities.find((one) => one.id === item.as);
     return [
       ...(item.expect === 'equal' && item.value === undefined
-        ? at('value', 'is missing: "expect: equal" needs a value to compare with')
+        ? problemAt('value', 'is missing: "expect: equal" needs a value to compare with')
         : []),
-      ...(item.expect === 'rows' && item.sql === undefined ? at('sql', 'is missing: "expect: rows" needs a query to compare with') : []),
-      ...(item.request.includes('{username}') && asker?.kind !== 'user'
-        ? at('as', '{username} in the request needs a user identity here')
+      ...(item.expect === 'rows' && item.sql === undefined
+        ? problemAt('sql', 'is missing: "expect: rows" needs a query to compare with')
+        : []),
+      ...(item.request.includes('{username}') && caller?.kind !== 'user'
+        ? problemAt('as', '{username} in the request needs a user identity here')
         : []),
     ];
   });

@@ -1,10 +1,10 @@
-/** UTF-16, as Windows editors and shells save it, shows by its byte order mark or by the zero beside each ASCII letter. */
+/** Detects UTF-16, which Windows editors and shells write, by its byte order mark or by the zero byte beside an ASCII letter. */
 export function encodingOf([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | 'utf-8' {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
 }
 
-/** What a decoder puts in place of a byte of another encoding. Which encoding that is cannot be told, so readers reject it outside comments. */
+/** The decoder puts this character in place of bytes in another encoding. That encoding is unknown, so readers reject it outside comments. */
 export const UNDECODED = '\ufffd';
 
 /** Reads UTF-8 or UTF-16, without the byte order mark. */

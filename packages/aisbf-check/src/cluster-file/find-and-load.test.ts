@@ -18,8 +18,8 @@ const put = async (name: string, text = ''): Promise<string> => {
   return join(folder, name);
 };
 
-describe('which cluster file is meant', () => {
-  it('is the option, else the variable, else the file of that name here', async () => {
+describe('finding the cluster file', () => {
+  it('prefers the option, then the variable, then the default name in the current folder', async () => {
     const [option, variable, here] = await Promise.all(['a.yaml', 'b.yaml', 'aisbf-check.yaml'].map((name) => put(name)));
     const env = { AISBF_CHECK_CLUSTER: variable };
     expect(await findClusterFile({ option: 'a.yaml', env, cwd: folder })).toBe(option);
@@ -27,7 +27,7 @@ describe('which cluster file is meant', () => {
     expect(await findClusterFile({ env: {}, cwd: folder })).toBe(here);
   });
 
-  it('never falls through from one that is named but not there', async () => {
+  it('does not fall back if the named file is missing', async () => {
     await put('aisbf-check.yaml');
     const missing = findClusterFile({ option: 'b.yaml', env: {}, cwd: folder });
     await expect(missing).rejects.toThrow(ClusterFileError);
@@ -37,7 +37,7 @@ describe('which cluster file is meant', () => {
     );
   });
 
-  it('is told to be none with all that was tried', async () => {
+  it('reports everything that was tried if there is no file', async () => {
     await expect(findClusterFile({ env: {}, cwd: folder })).rejects.toThrow(
       `Failed to find the cluster file: no --cluster is given, $AISBF_CHECK_CLUSTER is not set, and there is no aisbf-check.yaml in ${folder}. Please write one with aisbf-check init, or name one`,
     );
@@ -45,7 +45,7 @@ describe('which cluster file is meant', () => {
 });
 
 describe('loading a file', () => {
-  it('reads token files below its own folder', async () => {
+  it('reads token files relative to its folder', async () => {
     await put('t.token', 'from-the-file\n');
     const file = await put(
       'c.yaml',
@@ -55,7 +55,7 @@ describe('loading a file', () => {
     expect(cluster.identities[0]?.token.reveal()).toBe('from-the-file');
   });
 
-  it('says so where there is none', async () => {
+  it('reports a missing file', async () => {
     const gone = join(folder, 'gone.yaml');
     await expect(loadCluster(gone, {})).rejects.toThrow(`Failed to read the cluster file ${gone}: there is no such file. Please`);
   });

@@ -2,9 +2,9 @@ import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { ClusterFileError } from './problem.js';
 
-/** Looked for in the current folder where nothing else names a file. */
+/** The file that is used in the current folder if no other is named. */
 export const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
-/** Names a cluster file where the command line does not. */
+/** The environment variable that names the cluster file if `--cluster` is not given. */
 export const CLUSTER_VARIABLE = 'AISBF_CHECK_CLUSTER';
 
 export interface WhereToLook {
@@ -15,13 +15,13 @@ export interface WhereToLook {
 }
 
 /**
- * Path of the cluster file: `--cluster FILE`, else `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder.
- * The first that is given counts, also when it is not there: a misspelt option must not fall through to another cluster.
- * @throws {ClusterFileError} that says what was tried
+ * Returns the path of the cluster file: `--cluster FILE`, else `$AISBF_CHECK_CLUSTER`, else `aisbf-check.yaml` in the current folder.
+ * There is no fallback if the named file is missing, because a typo must not select another cluster.
+ * @throws {ClusterFileError} if the file does not exist
  */
 export async function findClusterFile({ option, env, cwd }: WhereToLook): Promise<string> {
-  const named = env[CLUSTER_VARIABLE] || undefined;
-  const written = option ?? named ?? DEFAULT_CLUSTER_FILE;
+  const fromVariable = env[CLUSTER_VARIABLE] || undefined;
+  const written = option ?? fromVariable ?? DEFAULT_CLUSTER_FILE;
   const path = resolve(cwd, written);
   try {
     await access(path);
@@ -30,12 +30,12 @@ export async function findClusterFile({ option, env, cwd }: WhereToLook): Promis
     const tried =
       option !== undefined
         ? `--cluster ${option} does not exist`
-        : named !== undefined
-          ? `no --cluster is given, and $${CLUSTER_VARIABLE} names ${named}, which does not exist`
+        : fromVariable !== undefined
+          ? `no --cluster is given, and $${CLUSTER_VARIABLE} names ${fromVariable}, which does not exist`
           : `no --cluster is given, $${CLUSTER_VARIABLE} is not set, and there is no ${DEFAULT_CLUSTER_FILE} in ${cwd}`;
     throw new ClusterFileError(path, [], {
       cause,
-      summary: `Failed to find the cluster file: ${tried}. Please write one with aisbf-check init${option === undefined && named === undefined ? '' : ` ${written}`}, or name one with --cluster FILE (aisbf-check explain cluster-file describes every key).`,
+      summary: `Failed to find the cluster file: ${tried}. Please write one with aisbf-check init${option === undefined && fromVariable === undefined ? '' : ` ${written}`}, or name one with --cluster FILE (aisbf-check explain cluster-file describes every key).`,
     });
   }
 }

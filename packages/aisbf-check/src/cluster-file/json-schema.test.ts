@@ -9,12 +9,12 @@ const shipped = z
   .parse(JSON.parse(readFileSync(new URL('../../schema/cluster.schema.json', import.meta.url), 'utf8')));
 
 describe('the JSON Schema that editors read', () => {
-  it('is the one that the loader reads by (npm run build writes it anew)', () => {
+  it('matches the schema of the loader (npm run build regenerates it)', () => {
     const { $schema: _, ...made } = withShortForms(z.toJSONSchema(clusterFileSchema(), { io: 'input', target: 'draft-7' }));
     expect(shipped).toMatchObject(JSON.parse(JSON.stringify(made)));
   });
 
-  it('demands the least and names every section', () => {
+  it('requires only the essential keys, and lists every section', () => {
     expect(shipped.required).toEqual(['nodes']);
     expect(Object.keys(shipped.properties)).toEqual(expect.arrayContaining(['entry', 'mysql', 'redis', 'neighbours', 'routes', 'waivers']));
   });

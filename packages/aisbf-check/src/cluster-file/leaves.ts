@@ -15,7 +15,7 @@ import {
   type ValueSources,
 } from './value-sources.js';
 
-/** Texts of the cluster file that mean the same wherever they are read. */
+// These schemas validate the single values of a cluster file, and of other files that use the same kinds of value.
 export const id = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
 export const text = z.string().min(1, 'must not be empty');
 
@@ -48,7 +48,7 @@ export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not
 export const positive = z.int('must be a whole number').positive('must be greater than 0');
 export const count = z.int('must be a whole number').nonnegative('must not be negative');
 
-/** Of money. */
+/** An amount of money. */
 export const amount = z.number('must be a number').nonnegative('must not be negative');
 
 function canCompile(build: (value: string) => unknown): (value: string) => boolean {
@@ -62,34 +62,34 @@ function canCompile(build: (value: string) => unknown): (value: string) => boole
   };
 }
 
-/** Leaves that look outside the file: at environment variables, at files, at the file's own folder. */
+/** Returns the schemas of values that refer to something outside the file: environment variables, token files and relative paths. */
 export function outsideLeaves(sources: ValueSources) {
-  const settle = <T>(resolved: Resolved<T>, context: z.RefinementCtx): T => {
+  const valueOrIssues = <T>(resolved: Resolved<T>, context: z.RefinementCtx): T => {
     if (resolved.ok) return resolved.value;
     for (const message of resolved.problems) context.addIssue({ code: 'custom', message });
     return z.NEVER;
   };
   const fromFile = z.strictObject({ file: z.string().min(1).describe('The path of the file, relative to this one.') });
-  const secret = (what: 'token' | 'password') =>
+  const secret = (kind: 'token' | 'password') =>
     z
       .union([z.string(), fromFile])
-      .describe(`\${NAME}, an environment variable as the whole value, or { file: PATH }, whose first line is the ${what}.`)
-      .transform((value, context): Secret => settle(resolveToken(value, sources, what), context));
+      .describe(`\${NAME}, an environment variable as the whole value, or { file: PATH }, whose first line is the ${kind}.`)
+      .transform((value, context): Secret => valueOrIssues(resolveToken(value, sources, kind), context));
   return {
     token: secret('token'),
-    /** For what most commands do without: where the variable is not set, the secret has no value, and who needs it says so. */
+    /** For a token that most commands do not need. If its variable is not set, the secret is empty, and the command that needs it reports that. */
     tokenIfSet: z
       .union([z.string(), fromFile])
       .describe(`\${NAME}, an environment variable as the whole value, or { file: PATH }, whose first line is the token.`)
-      .transform((value, context): Secret => unsetIn(value, sources) ?? settle(resolveToken(value, sources), context)),
+      .transform((value, context): Secret => unsetIn(value, sources) ?? valueOrIssues(resolveToken(value, sources), context)),
     password: secret('password'),
-    httpUrl: z.string().transform((value, context) => settle(resolveHttpUrl(value, sources), context)),
-    /** Like `tokenIfSet`: the variables that are not set stand in place of the address. */
+    httpUrl: z.string().transform((value, context) => valueOrIssues(resolveHttpUrl(value, sources), context)),
+    /** Like `tokenIfSet`, for a URL. If variables are not set, the result is their `${NAME}` references. */
     httpUrlIfSet: z
       .string()
-      .transform((value, context) => unsetReferences(value, sources).join('') || settle(resolveHttpUrl(value, sources), context)),
+      .transform((value, context) => unsetReferences(value, sources).join('') || valueOrIssues(resolveHttpUrl(value, sources), context)),
     storeUrl: (protocols: readonly string[], key: string) =>
-      z.string().transform((value, context): Secret => settle(resolveStoreUrl(value, protocols, key, sources), context)),
+      z.string().transform((value, context): Secret => valueOrIssues(resolveStoreUrl(value, protocols, key, sources), context)),
     proxy: z
       .union([
         z.string(),
@@ -99,9 +99,9 @@ export function outsideLeaves(sources: ValueSources) {
         }),
       ])
       .describe(
-        `The HTTP proxy of probes: its address (http://USER:\${NAME}@HOST:PORT), env (HTTP_PROXY, HTTPS_PROXY, NO_PROXY hold), or { url, noProxy }.`,
+        `The HTTP proxy for probes: its address (http://USER:\${NAME}@HOST:PORT), env (use HTTP_PROXY, HTTPS_PROXY and NO_PROXY), or { url, noProxy }.`,
       )
-      .transform((value, context): ProxySetting => settle(resolveProxy(value, 'file', sources), context)),
+      .transform((value, context): ProxySetting => valueOrIssues(resolveProxy(value, 'file', sources), context)),
     path: z
       .string()
       .min(1)

@@ -7,50 +7,54 @@ import type { Finding } from './zod-problems.js';
 
 type File = z.output<ClusterSchema>;
 
-const at = (path: Path, message: string): Finding => ({ path, at: 'value', message });
+const problemAt = (path: Path, message: string): Finding => ({ path, at: 'value', message });
 
-/** What people copy from a client's settings or a browser. Any other path may be a prefix of the balancer. */
+/** Endpoint paths that users copy from a client's settings or a browser. Any other path may be a real prefix of the balancer. */
 const ENDPOINT = /\/((api\/)?v1(\/(models|chat\/completions))?|api\/u\/.+|dashboard(\/login)?|health)$/;
 
 function endpointPaths({ entry, nodes }: File): readonly Finding[] {
-  const places = [
+  const targets = [
     ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry'] }]),
     ...nodes.map(({ url }, index) => ({ url, path: ['nodes', index] })),
   ];
-  return places.flatMap(({ url, path }) => {
+  return targets.flatMap(({ url, path }) => {
     const end = ENDPOINT.exec(new URL(url).pathname)?.[0];
-    return end === undefined ? [] : [at([...path, 'url'], `remove ${end}: probes add AISBF's own paths to this address`)];
+    return end === undefined ? [] : [problemAt([...path, 'url'], `remove ${end}: probes add AISBF's own paths to this address`)];
   });
 }
 
 const DEFAULT_PORT = '17765';
-/** Two digits swapped, or one lost. Another digit is how several nodes share a machine. */
+/** The default port with two digits swapped or one missing. A changed digit is no typo, because nodes on one machine differ that way. */
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
 function mistypedPorts({ nodes }: File): readonly Finding[] {
   const ports = nodes.map(({ url }) => new URL(url).port);
-  const [odd, ...others] = ports.filter((port) => port !== DEFAULT_PORT);
-  if (odd === undefined || others.length > 0 || ports.length < 2 || !MISTYPED_PORTS.includes(odd)) return [];
-  return [at(['nodes', ports.indexOf(odd), 'url'], `is port ${odd} a typo? Every other node uses ${DEFAULT_PORT}`)];
+  const [deviatingPort, ...others] = ports.filter((port) => port !== DEFAULT_PORT);
+  if (deviatingPort === undefined || others.length > 0 || ports.length < 2 || !MISTYPED_PORTS.includes(deviatingPort)) return [];
+  return [
+    problemAt(['nodes', ports.indexOf(deviatingPort), 'url'], `is port ${deviatingPort} a typo? Every other node uses ${DEFAULT_PORT}`),
+  ];
 }
 
 function storeUrls({ mysql, redis }: File) {
-  const all = [
+  const candidates = [
     ...(['url', 'writeUrl', 'nodesAccount'] as const).map((key) => ({ store: 'mysql', key, secret: mysql?.[key], tls: mysql?.tls })),
     { store: 'redis', key: 'url', secret: redis?.url, tls: redis?.tls },
   ];
-  return all.flatMap(({ secret, ...rest }) => (secret === undefined ? [] : [{ ...rest, url: new URL(secret.reveal()) }]));
+  return candidates.flatMap(({ secret, ...rest }) => (secret === undefined ? [] : [{ ...rest, url: new URL(secret.reveal()) }]));
 }
 
-/** Parameters by which other clients ask for TLS. */
+/** Finds URL parameters with which other clients enable TLS, and which have no such effect here. */
 function tlsParameters(file: File, pattern: RegExp): readonly Finding[] {
   return storeUrls(file).flatMap(({ store, key, url, tls }) => {
     const found = tls === undefined && url.protocol !== 'rediss:' ? pattern.exec(url.search)?.[1] : undefined;
-    return found === undefined ? [] : [at([store, key], `?${found} does not enable TLS here: remove it, and add tls: {} under ${store}`)];
+    return found === undefined
+      ? []
+      : [problemAt([store, key], `?${found} does not enable TLS here: remove it, and add tls: {} under ${store}`)];
   });
 }
 
-/** With these the MySQL driver cannot connect at all. */
+/** Finds URL parameters with which the MySQL driver cannot connect at all. */
 export const unusableParameters = (file: File): readonly Finding[] =>
   tlsParameters(file, /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/).filter(({ path }) => path[0] === 'mysql');
 
@@ -61,10 +65,10 @@ function quotedPasswords(file: File): readonly Finding[] {
   ];
   return passwords
     .filter(({ value }) => unquoted(value) !== value)
-    .map(({ path }) => at(path, 'the password is in quotes, which are sent as part of it (docker run --env-file keeps them)'));
+    .map(({ path }) => problemAt(path, 'the password is in quotes, which are sent as part of it (docker run --env-file keeps them)'));
 }
 
-/** Valid values that are probably not meant. They are warnings: a cluster may really be like that. */
+/** Finds valid values in a cluster file that are probably mistakes. They are only warnings, because they may be intended. */
 export const likelyMistakes = (file: File): readonly Finding[] => [
   ...endpointPaths(file),
   ...mistypedPorts(file),

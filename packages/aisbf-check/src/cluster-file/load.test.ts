@@ -30,12 +30,12 @@ describe('a cluster file without problems', () => {
     });
   });
 
-  it('needs no variable of those who are notified: only nightly sends messages', () => {
+  it('loads without the variables of notify, because only nightly sends messages', () => {
     const { notify } = parse(`${WHOLE}\nnotify: { slack: "\${SLACK_OF_NOBODY}" }\n`);
     expect([notify?.slack?.name, notify?.slack?.reveal()]).toEqual(['SLACK_OF_NOBODY', '']);
   });
 
-  it('has the values of its secrets inside, encoded where an address needs it', () => {
+  it('holds the values of its secrets, percent-encoded within URLs', () => {
     const [ops, alice] = cluster.identities;
     expect(ops?.token.reveal()).toBe(`${CANARY}-ops`);
     expect(alice?.token.reveal()).toBe(`${CANARY}-from-file`);
@@ -44,7 +44,7 @@ describe('a cluster file without problems', () => {
     expect([decodeURIComponent(write.password), write.hostname, write.port]).toEqual([`${CANARY}@/:?`, 'db', '3306']);
   });
 
-  it('shows where secrets came from and no value of any, however it is printed', () => {
+  it('prints the sources of its secrets, and never their values', () => {
     expect(JSON.stringify(cluster.identities.map(({ token }) => token))).toBe('["${OPS}","${/etc/aisbf/alice.token}","${PROBE}"]');
     expect(`${cluster.mysql?.writeUrl}`).toBe('${STORE_PASSWORD}');
     const shown = [
@@ -57,8 +57,8 @@ describe('a cluster file without problems', () => {
   });
 });
 
-describe('an account of the dashboard', () => {
-  it('stands among the identities of the file, and apart from them afterwards', () => {
+describe('a dashboard account', () => {
+  it('is listed among the identities in the file, and separately in the loaded cluster', () => {
     const cluster = parse(WHOLE);
     expect(cluster.identities.map(({ id }) => id)).toEqual(['ops', 'alice', 'probe']);
     expect(cluster.dashboards?.map(({ id, username, password }) => [id, username, password.reveal()])).toEqual([
@@ -82,7 +82,7 @@ describe('an account of the dashboard', () => {
   });
 });
 
-describe('defaults of a file that says the least', () => {
+describe('the defaults of a minimal file', () => {
   const least = 'name: x\nnodes:\n  - { id: a, url: "http://h" }\n';
 
   it('are production, read-only, auto, and the documented limits', () => {

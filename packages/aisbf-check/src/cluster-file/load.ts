@@ -19,7 +19,7 @@ import { type Finding, findingsOf } from './zod-problems.js';
 
 const outline = z.looseObject({ require: z.array(z.unknown()).catch([]) });
 
-/** Ids below `require` that no check has. Without the ids of the checks nothing is said. */
+/** Finds the ids under `require` that no check has. It finds none if `checks` is not given. */
 function unknownRequired(value: unknown, checks: readonly string[] | undefined): readonly Finding[] {
   const parsed = outline.safeParse(value);
   if (checks === undefined || !parsed.success) return [];
@@ -30,11 +30,11 @@ function unknownRequired(value: unknown, checks: readonly string[] | undefined):
   );
 }
 
-/** Nodes that are one by their addresses: an agreement of a node with itself would be taken for one of two. */
+/** Finds nodes with the same address. Comparing such a node with itself would look like an agreement of two nodes. */
 function sameAddresses(nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[]): readonly Finding[] {
   const seen = new Map<string, string>();
   return nodes.flatMap(({ id, url, host }, index): readonly Finding[] => {
-    // Nodes behind one address may be told apart by the Host header.
+    // Nodes may share one address and differ only in the Host header.
     const address = `${addressOf(url)} ${host ?? ''}`;
     const first = seen.get(address);
     if (first === undefined) seen.set(address, id);
@@ -46,24 +46,24 @@ function sameAddresses(nodes: readonly { readonly id: string; readonly url: stri
 
 export { ClusterFileError, type Problem } from './problem.js';
 
-/** What a cluster file's text is read against. */
+/** The context in which the text of a cluster file is parsed. */
 export interface ParseOptions {
   /** The file's path: it is named in messages, and relative paths start from its folder. */
   readonly file: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Reads a token file. */
   readonly readFile: (path: string) => string;
-  /** Ids that `require` may name. Left out: any. */
+  /** The check ids that `require` may name. Without it, any id is accepted. */
   readonly checks?: readonly string[] | undefined;
-  /** Told of what is probably a mistake and does not stop a run. With it an unknown id below `require` is such a thing. */
+  /** Receives probable mistakes that do not stop a run. If it is set, an unknown id under `require` is a warning and not an error. */
   readonly warn?: ((problem: Problem) => void) | undefined;
 }
 
 /**
  * Reads, checks and resolves a cluster file, and the specs that it names.
- * @param checks ids that its `require` may name; left out: any
- * @param warn told of what is probably a mistake and does not stop a run
- * @throws {ClusterFileError} with all problems of the file at once, or that it cannot be read
+ * @param checks the check ids that `require` may name; the default accepts any
+ * @param warn receives probable mistakes that do not stop a run
+ * @throws {ClusterFileError} with all problems of the file, or if it cannot be read
  */
 export async function loadCluster(
   path: string,
@@ -89,8 +89,8 @@ export async function loadCluster(
 }
 
 /**
- * The same on a text, touching nothing but what it is given. So it loads no specs.
- * @throws {ClusterFileError} with all problems, in the order in which they stand in the file
+ * Parses and validates the text of a cluster file. It does no I/O of its own, so it loads no specs.
+ * @throws {ClusterFileError} with all problems, in the order of the file
  */
 export function parseCluster(text: string, options: ParseOptions): Cluster {
   return readCluster(readYaml(text), options).cluster;
@@ -103,20 +103,20 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   const value = expandShortForms(source.value ?? {});
   const tooManyValues = valueLimitProblem(value);
   if (tooManyValues !== undefined) throw new ClusterFileError(options.file, [tooManyValues]);
-  // Used once: to compile it would take longer.
+  // The schema is used once, so compiling it would take longer than it saves.
   const parsed = schema.safeParse(value, { jitless: true });
-  const unknown = unknownRequired(value, options.checks);
+  const unknownChecks = unknownRequired(value, options.checks);
   const findings = [
     ...findingsOf(parsed.success ? [] : parsed.error.issues, schema, value),
     ...crossCheck(value),
     ...(parsed.success ? unusableParameters(parsed.data) : []),
-    ...(options.warn === undefined ? unknown : []),
+    ...(options.warn === undefined ? unknownChecks : []),
   ];
   const problems = problemsIn(source, findings);
   if (parsed.success && problems.length === 0) {
-    const doubts = [...unknown, ...sameAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
-    for (const doubt of problemsIn(source, doubts)) options.warn?.(doubt);
-    return { cluster: withWrittenKeys(resolved(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
+    const warnings = [...unknownChecks, ...sameAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
+    for (const warning of problemsIn(source, warnings)) options.warn?.(warning);
+    return { cluster: withWrittenKeys(toCluster(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
   }
   throw new ClusterFileError(options.file, problems);
 }
@@ -124,10 +124,10 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
 /** A global identity may have no token only where authentication is off. Nodes ignore the token then, so any text will do. */
 const ANY_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
 
-/** Tokens and accounts stand in one list of the file, and are two kinds of things to everybody else. */
-function resolved({ identities: listed, specs: _specs, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
-  const identities = listed.flatMap(({ kind, token = ANY_TOKEN, password: _, ...one }): readonly Identity[] =>
-    kind === 'dashboard' ? [] : [{ ...one, kind, token }],
+/** Builds the cluster from the parsed file. The file has one list of identities, which becomes separate lists of tokens and dashboard accounts. */
+function toCluster({ identities: listed, specs: _specs, ...rest }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
+  const identities = listed.flatMap(({ kind, token = ANY_TOKEN, password: _, ...fields }): readonly Identity[] =>
+    kind === 'dashboard' ? [] : [{ ...fields, kind, token }],
   );
   const dashboards = listed.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
     kind !== 'dashboard' || username === undefined || password === undefined ? [] : [{ id, username, password }],

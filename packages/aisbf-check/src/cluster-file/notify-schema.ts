@@ -3,11 +3,11 @@ import { type OutsideLeaves, positive, text } from './leaves.js';
 
 const optional = z.exactOptional;
 
-/** The form of `notify`. */
+/** Returns the schema of the `notify` key, which says where notifications go. */
 export const notifySchema = ({ token, httpUrl }: Pick<OutsideLeaves, 'token' | 'httpUrl'>) =>
   z
     .strictObject({
-      remindAfterHours: positive.default(72).describe('An ongoing finding is reported again after so long.'),
+      remindAfterHours: positive.default(72).describe('An ongoing finding is reported again after this many hours.'),
       slack: optional(token).describe('Incoming webhook of Slack.'),
       teams: optional(token).describe('Webhook of a Teams workflow.'),
       // Editors also allow the address alone, which `withLongWebhook` expands.

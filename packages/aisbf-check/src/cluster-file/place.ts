@@ -1,14 +1,14 @@
 import type { Destination } from '../model/probe-request.js';
 import type { Cluster, Tls } from './cluster.js';
 
-/** Where a destination is, by the cluster of a record. */
+/** The connection settings of a node, of the balancer or of a neighbouring environment. */
 export interface Place {
   readonly url: string;
   readonly host?: string | undefined;
   readonly tls?: Tls | undefined;
 }
 
-/** Undefined where the record's cluster no longer has it. */
+/** Looks up the connection settings of a request's destination. Returns undefined if the cluster does not have that destination. */
 export function placeOf(to: Destination, cluster: Cluster): Place | undefined {
   if (to.kind === 'node') return cluster.nodes.find(({ id }) => id === to.id);
   if (to.kind === 'balancer') return cluster.entry;

@@ -2,28 +2,28 @@ import type { Problem } from './problem.js';
 import type { Path, YamlSource } from './yaml-source.js';
 import type { Finding } from './zod-problems.js';
 
-/** Without a space after the colon the value becomes part of the key, and it may be a secret. */
-const keyText = ({ path }: { readonly path: Path }): string =>
+/** Formats a path as `nodes[1].url`. It drops anything after a colon: if the space there is missing, the key includes the value, which may be a secret. */
+const formatPath = ({ path }: { readonly path: Path }): string =>
   path
     .map((step, index) => (typeof step === 'number' ? `[${step}]` : index === 0 ? step : `.${step}`))
     .join('')
     .replace(/:.*/s, '');
 
-/** A key can be found missing by the form and by the cross-checks; one line is enough. */
+/** Removes duplicates, because both the schema and the cross-checks may report the same missing key. */
 function distinct(problems: readonly Problem[]): Problem[] {
-  const byPlace = new Map<string, Problem>();
+  const unique = new Map<string, Problem>();
   for (const problem of problems) {
     const key = JSON.stringify([problem.line, problem.column, problem.path, problem.message]);
-    if (!byPlace.has(key)) byPlace.set(key, problem);
+    if (!unique.has(key)) unique.set(key, problem);
   }
-  return [...byPlace.values()];
+  return [...unique.values()];
 }
 
-/** What is wrong with a file, by line and column, in the order in which it stands there. */
+/** Gives each validation error its line and column, and returns them together with the YAML errors, in the order of the file. */
 export function problemsIn(source: YamlSource, findings: readonly Finding[]): readonly Problem[] {
-  const placed = findings.map((finding): Problem => {
-    const place = finding.at === 'key' ? source.keyAt(finding.path) : source.valueAt(finding.path);
-    return { ...place, path: keyText(finding), message: finding.message };
+  const located = findings.map((finding): Problem => {
+    const position = finding.at === 'key' ? source.keyAt(finding.path) : source.valueAt(finding.path);
+    return { ...position, path: formatPath(finding), message: finding.message };
   });
-  return distinct([...source.problems, ...placed]).sort((a, b) => a.line - b.line || a.column - b.column);
+  return distinct([...source.problems, ...located]).sort((a, b) => a.line - b.line || a.column - b.column);
 }

@@ -36,10 +36,10 @@ consistency:
   - { id: b, request: "GET /u/{username}", project: "a[" }
 `;
 
-describe('a sick cluster file', () => {
+describe('a cluster file with many mistakes', () => {
   const error = problemsOf(SICK, { N1_URL: 'http://n1' });
 
-  it('has all its problems told at once, in their order, each with its place', () => {
+  it('reports all problems at once, in order and with their positions', () => {
     expect(linesOf(error)).toEqual([
       '2:1 contrat unknown key (did you mean contract?)',
       '6:9 nodes[1].id n1 is already the id of nodes[0]',
@@ -75,7 +75,7 @@ describe('a sick cluster file', () => {
     ]);
   });
 
-  it('is told as FILE:LINE:COLUMN KEY: PROBLEM, one line each', () => {
+  it('prints one line for each, as FILE:LINE:COLUMN KEY: PROBLEM', () => {
     const lines = error.message.split('\n');
     expect(lines[0]).toBe(
       `Failed to read the cluster file /etc/aisbf/cluster.yaml: ${error.problems.length} problems. Please correct them (aisbf-check explain cluster-file describes every key).`,
@@ -148,7 +148,7 @@ describe('single problems', () => {
     expect(linesOf(problemsOf(text, { T: 't', EMPTY: '' }))).toEqual(expected);
   });
 
-  it('a place is found behind an alias as well', () => {
+  it('finds the position of a value behind an alias', () => {
     const error = problemsOf('name: x\nnodes:\n  - &one { id: a, url: "http://h" }\n  - *one\n');
     expect(linesOf(error)).toEqual(['3:16 nodes[1].id a is already the id of nodes[0]']);
   });
@@ -162,7 +162,7 @@ describe('a bracket that is not closed', () => {
     expect(linesOf(problemsOf(text)).join('\n')).toContain(`a closing ${bracket} is missing before this line`);
   });
 
-  it('is not said of a line that is only indented wrongly', () => {
+  it('is not reported for a line that is only indented wrongly', () => {
     expect(linesOf(problemsOf('nodes:\n  a: 1\n b: 2\n')).join('\n')).toContain('wrong indentation');
   });
 });

@@ -1,7 +1,7 @@
 import type { Cluster, ProxyServer, ProxySetting } from './cluster.js';
 import { isException, isLoopback } from './no-proxy.js';
 
-/** The proxy that a request to this address goes through; undefined: it goes directly. Loopback never goes through one. */
+/** Returns the proxy for a request to this address, or undefined if it goes directly. Loopback addresses never use a proxy. */
 export function proxyFor(address: string, setting: ProxySetting | undefined): ProxyServer | undefined {
   if (setting === undefined || !URL.canParse(address)) return undefined;
   const url = new URL(address);
@@ -10,20 +10,20 @@ export function proxyFor(address: string, setting: ProxySetting | undefined): Pr
 }
 
 /**
- * Whether requests to this address are handed to a proxy one by one, which then connects as it likes, rather than tunnelled through it.
- * @param host the Host header to send; a proxy that is handed a request must replace it (RFC 9112, 3.2.2), so then a tunnel is needed
+ * Whether requests to this address are forwarded by a proxy, which then manages the connections, and not tunnelled through it.
+ * @param host a custom Host header; a forwarding proxy must replace that header (RFC 9112, 3.2.2), so it needs a tunnel
  */
 export const isForwarded = (address: string, host: string | undefined, setting: ProxySetting | undefined): boolean =>
   host === undefined && proxyFor(address, setting) !== undefined && new URL(address).protocol === 'http:';
 
-/** One that probes are sent to over HTTP, and the address of the proxy in between, without credentials; undefined: directly. */
+/** A target of HTTP probes with the URL of its proxy, without credentials. `proxy` is undefined if the target is reached directly. */
 export interface ProxyUse {
-  /** `aisbf-1`, `balancer`, `neighbour:staging`. */
+  /** The name of the target, such as `aisbf-1`, `balancer` or `neighbour:staging`. */
   readonly place: string;
   readonly proxy: string | undefined;
 }
 
-/** How each place of a cluster is reached, in the order of its file. Of a node that is drained nothing is asked. */
+/** Lists the proxy of each target in the cluster. Drained nodes are skipped, because they are not probed. */
 export function proxyUses({ nodes, entry, neighbours, proxy }: Cluster): readonly ProxyUse[] {
   const use = (place: string, url: string): ProxyUse => ({ place, proxy: proxyFor(url, proxy)?.url });
   return [

@@ -3,19 +3,19 @@ import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
 import { ADDRESS_TOO_LONG, expand, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
-/** What stands for the variables of the environment. */
+/** The value of `proxy` that selects the proxy variables of the environment. */
 export const FROM_ENVIRONMENT = 'env';
 
-/** Variables of the environment that say where a proxy is, by what goes through it; the first that is set counts. */
+/** The proxy variables for each protocol. The first one that is set wins. */
 const VARIABLES = {
   http: ['http_proxy', 'HTTP_PROXY', 'all_proxy', 'ALL_PROXY'],
-  // As undici and others have it: a proxy for http that is the only one serves https too.
+  // As in undici and other clients, the proxy for http also serves https if there is no other.
   https: ['https_proxy', 'HTTPS_PROXY', 'all_proxy', 'ALL_PROXY', 'http_proxy', 'HTTP_PROXY'],
 } as const;
-const EXCEPTIONS = ['no_proxy', 'NO_PROXY'] as const;
+const NO_PROXY_VARIABLES = ['no_proxy', 'NO_PROXY'] as const;
 
-/** Every variable that `env` reads. */
-export const PROXY_VARIABLES: readonly string[] = [...new Set([...VARIABLES.http, ...VARIABLES.https, ...EXCEPTIONS])];
+/** Every variable that `proxy: env` reads. */
+export const PROXY_VARIABLES: readonly string[] = [...new Set([...VARIABLES.http, ...VARIABLES.https, ...NO_PROXY_VARIABLES])];
 
 export interface WrittenProxy {
   readonly url: string;
@@ -33,10 +33,13 @@ function decoded(text: string): string {
   }
 }
 
-/** A proxy from its address. Problems never quote it: it may hold a password. @param name what its credentials are called in outputs */
-function serverAt(address: string, name: string): Resolved<ProxyServer> {
-  const whole = address.includes('://') ? address : `http://${address}`;
-  const url = URL.canParse(whole) ? new URL(whole) : undefined;
+/**
+ * Parses the URL of a proxy. Error messages never quote it, because it may contain a password.
+ * @param name the name that replaces its credentials in all output
+ */
+function parseProxyUrl(address: string, name: string): Resolved<ProxyServer> {
+  const withScheme = address.includes('://') ? address : `http://${address}`;
+  const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol) || url.hostname === '')
     return failed('not the address of an HTTP proxy: write http://HOST:PORT or https://HOST:PORT');
   if (!['', '/'].includes(url.pathname) || url.search !== '' || url.hash !== '')
@@ -46,29 +49,29 @@ function serverAt(address: string, name: string): Resolved<ProxyServer> {
   return { ok: true, value: { url: origin, login: new Secret(name, `${decoded(username)}:${decoded(password)}`) } };
 }
 
-/** `10.0.0.0/8, .example.com` as a list. */
+/** Splits a value of NO_PROXY such as `10.0.0.0/8, .example.com`. */
 const listIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter((entry) => entry !== '');
 
 function fromEnvironment(by: ProxySetting['by'], { env }: ValueSources): Resolved<ProxySetting> {
-  const said = (names: readonly string[]): string | undefined => names.find((name) => (env[name] ?? '') !== '');
+  const firstSetVariable = (names: readonly string[]): string | undefined => names.find((name) => (env[name] ?? '') !== '');
   const problems: string[] = [];
   const server = (names: readonly string[]): ProxyServer | undefined => {
-    const name = said(names);
+    const name = firstSetVariable(names);
     if (name === undefined) return undefined;
-    const read = serverAt(env[name] ?? '', name);
-    if (read.ok) return read.value;
-    problems.push(...read.problems.map((problem) => `the environment variable ${name}: ${problem}`));
+    const parsed = parseProxyUrl(env[name] ?? '', name);
+    if (parsed.ok) return parsed.value;
+    problems.push(...parsed.problems.map((problem) => `the environment variable ${name}: ${problem}`));
     return undefined;
   };
   const [http, https] = [server(VARIABLES.http), server(VARIABLES.https)];
   if (problems.length > 0) return { ok: false, problems: [...new Set(problems)] };
   const servers = { ...omitUndefined({ http, https }) };
-  return { ok: true, value: { by, source: 'env', ...servers, noProxy: listIn(env[said(EXCEPTIONS) ?? ''] ?? '') } };
+  return { ok: true, value: { by, source: 'env', ...servers, noProxy: listIn(env[firstSetVariable(NO_PROXY_VARIABLES) ?? ''] ?? '') } };
 }
 
 /**
- * A proxy as it is declared: `env`, an address in which a password is a `${NAME}`, or an address with exceptions. Only `env` makes the
- * environment's own variables count, NO_PROXY among them.
+ * Resolves a proxy setting, which is `env`, a URL with `${NAME}` for its password, or a URL with exceptions. Only `env` reads the proxy
+ * variables of the environment, including NO_PROXY.
  */
 export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['by'], sources: ValueSources): Resolved<ProxySetting> {
   if (written === FROM_ENVIRONMENT) return fromEnvironment(by, sources);
@@ -79,7 +82,7 @@ export function resolveProxy(written: string | WrittenProxy, by: ProxySetting['b
   const expanded = expand(url, sources);
   if (!expanded.ok) return expanded;
   const names = [...url.matchAll(/\$\{(\w+)\}/g)].map((match) => match[1] ?? '');
-  const server = serverAt(expanded.value, names.length === 0 ? 'proxy' : names.join('+'));
+  const server = parseProxyUrl(expanded.value, names.length === 0 ? 'proxy' : names.join('+'));
   if (!server.ok) return server;
   return { ok: true, value: { by, source: 'url', http: server.value, https: server.value, noProxy } };
 }

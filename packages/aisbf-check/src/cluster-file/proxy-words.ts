@@ -1,19 +1,19 @@
 import type { Cluster, ProxyServer } from './cluster.js';
 import { proxyFor } from './proxy-for.js';
 
-/** Words that put a proxy into a command for a shell. Its address holds nothing that a shell takes for its own; no credentials are in it. */
+// These functions return the proxy arguments for shell commands that reports suggest. They need no quoting, and contain no real credentials.
 
-const LOGIN = 'USER:PASSWORD';
+const LOGIN_PLACEHOLDER = 'USER:PASSWORD';
 
-/** A command through a proxy names it, for curl takes none of a cluster file. Empty where the address is reached directly. */
+/** Returns the proxy arguments for curl, or none if the address is reached directly. */
 export function curlProxy(address: string, { proxy }: Cluster, host?: string): readonly string[] {
   const server = proxyFor(address, proxy);
   if (server === undefined) return [];
   const tunnel = host !== undefined && address.startsWith('http:') ? ['--proxytunnel'] : [];
-  return ['--proxy', server.url, ...(server.login === undefined ? [] : ['--proxy-user', LOGIN]), ...tunnel];
+  return ['--proxy', server.url, ...(server.login === undefined ? [] : ['--proxy-user', LOGIN_PLACEHOLDER]), ...tunnel];
 }
 
-/** The same for `openssl s_client`, which knows proxies that are asked over plain HTTP. */
+/** Returns the proxy arguments for `openssl s_client`, which connects to a proxy over plain HTTP. */
 export function opensslProxy(address: string, { proxy }: Cluster): readonly string[] {
   const server = proxyFor(address, proxy);
   if (server === undefined) return [];
@@ -21,7 +21,7 @@ export function opensslProxy(address: string, { proxy }: Cluster): readonly stri
   return ['-proxy', `${hostname}:${port === '' ? '80' : port}`];
 }
 
-/** What a command of ours must be told again: what the cluster file declares, it finds there. */
+/** Returns the `--proxy` option for repeating an aisbf-check command. A proxy from the cluster file needs none. */
 export function proxyOption({ proxy }: Cluster): readonly string[] {
   if (proxy === undefined || proxy.by === 'file') return [];
   if (proxy.source === 'env') return ['--proxy', 'env'];
@@ -29,4 +29,4 @@ export function proxyOption({ proxy }: Cluster): readonly string[] {
   return server === undefined ? [] : ['--proxy', withLogin(server)];
 }
 
-const withLogin = ({ url, login }: ProxyServer): string => (login === undefined ? url : url.replace('://', `://${LOGIN}@`));
+const withLogin = ({ url, login }: ProxyServer): string => (login === undefined ? url : url.replace('://', `://${LOGIN_PLACEHOLDER}@`));

@@ -37,7 +37,7 @@ const setting = (changes: Partial<ProxySetting> = {}): ProxySetting => ({
 });
 
 describe('proxy: in the cluster file', () => {
-  it('left out, is no proxy, whatever the environment has', () => {
+  it('ignores the proxy variables if the key is absent', () => {
     const cluster = parse('', EVERY);
     expect(cluster.proxy).toBeUndefined();
     expect(proxyUses(cluster)).toEqual([
@@ -46,7 +46,7 @@ describe('proxy: in the cluster file', () => {
     ]);
   });
 
-  it('takes an address for all, with a password by its variable only', () => {
+  it('accepts one address for both protocols, with a password only from a variable', () => {
     expect(parse('proxy: "http://proxy:3128"').proxy).toEqual(setting());
     const { proxy } = parse('proxy: "http://me:${PW}@proxy:3128"', { PW: PASSWORD });
     expect(proxy?.http?.url).toBe('http://proxy:3128');
@@ -55,11 +55,11 @@ describe('proxy: in the cluster file', () => {
     expect(parse('proxy: "${WHOLE}"', { WHOLE: 'http://me:pw@proxy:3128' }).proxy?.http?.login?.reveal()).toBe('me:pw');
   });
 
-  it('takes exceptions beside an address', () => {
+  it('accepts exceptions beside an address', () => {
     expect(parse('proxy: { url: "http://proxy:3128", noProxy: [10.0.0.0/8] }').proxy?.noProxy).toEqual(['10.0.0.0/8']);
   });
 
-  it('takes env for the variables of the environment, lower case first, the narrower before the wider', () => {
+  it('reads the variables for env, preferring lower case and the more specific one', () => {
     const read = (env: Env) => parse('proxy: env', env).proxy;
     expect(read(EVERY)).toMatchObject({ source: 'env', http: { url: 'http://h:1' }, https: { url: 'http://s:2' } });
     expect(read({ ...EVERY, http_proxy: 'http://lower:9' })?.http?.url).toBe('http://lower:9');
@@ -74,7 +74,7 @@ describe('proxy: in the cluster file', () => {
     expect(read({ HTTPS_PROXY: 'http://me:p%40ss@s:2' })?.https?.login?.reveal()).toBe('me:p@ss');
   });
 
-  it('is refused where it is none, without a word of what was written', () => {
+  it('rejects an invalid value without quoting it', () => {
     expect(problemsOf('proxy: "socks5://proxy:1080"')).toEqual([expect.stringMatching(/^proxy: not the address of an HTTP proxy/)]);
     expect(problemsOf('proxy: "http://me:secret@proxy:3128"')).toEqual([expect.stringMatching(/^proxy: never put a password/)]);
     expect(problemsOf('proxy: "me:secret@proxy:3128"')).toEqual([expect.stringMatching(/^proxy: never put a password/)]);
@@ -98,7 +98,7 @@ describe('--proxy', () => {
     expect('proxy' in withProxy(file, 'none', EVERY)).toBe(false);
   });
 
-  it('is wrong usage where it is none', () => {
+  it('treats an invalid value as wrong usage', () => {
     expect(() => withProxy(file, 'ftp://proxy', {})).toThrow(ProxyOptionError);
     expect(() => withProxy(file, 'http://me:canary@proxy', {})).toThrow(
       /^Failed to read --proxy: never put a password .*\. Please give env/,
@@ -129,10 +129,13 @@ describe('proxyFor', () => {
     expect(proxyFor(url, setting())).toBeUndefined();
   });
 
-  it.each(['http://10.0.0.1', 'http://128.0.0.1', 'http://localhost.example', 'https://[fd00::1]'])('takes %s for no loopback', (url) => {
-    expect(isLoopback(new URL(url).hostname)).toBe(false);
-    expect(proxyFor(url, setting())?.url).toBe('http://proxy:3128');
-  });
+  it.each(['http://10.0.0.1', 'http://128.0.0.1', 'http://localhost.example', 'https://[fd00::1]'])(
+    'does not treat %s as loopback',
+    (url) => {
+      expect(isLoopback(new URL(url).hostname)).toBe(false);
+      expect(proxyFor(url, setting())?.url).toBe('http://proxy:3128');
+    },
+  );
 
   it.each([
     ['http://a.example', 'a.example'],
@@ -148,7 +151,7 @@ describe('proxyFor', () => {
     ['http://[fd00::7]:1', '[fd00::7]:1'],
     ['http://[fd00::7]', 'fd00::7'],
     ['http://whatever', '*'],
-  ])('leaves %s direct by NO_PROXY %s', (url, entry) => {
+  ])('reaches %s directly with NO_PROXY %s', (url, entry) => {
     expect(isException(new URL(url), ['other', entry])).toBe(true);
     expect(proxyFor(url, setting({ noProxy: [entry] }))).toBeUndefined();
   });
@@ -161,11 +164,11 @@ describe('proxyFor', () => {
     ['http://10.1.2.3', '10.0.0.0/99'],
     ['http://10.1.2.3', '2.3'],
     ['http://a.example', ''],
-  ])('sends %s through it for all of NO_PROXY %s', (url, entry) => {
+  ])('sends %s through the proxy despite NO_PROXY %s', (url, entry) => {
     expect(proxyFor(url, setting({ noProxy: [entry] }))?.url).toBe('http://proxy:3128');
   });
 
-  it('hands over plain HTTP, but for a Host header of its own, which a proxy would replace', () => {
+  it('forwards plain HTTP, unless it has a custom Host header, which a proxy would replace', () => {
     expect(isForwarded('http://10.0.0.1', undefined, setting())).toBe(true);
     expect(isForwarded('http://10.0.0.1', 'ai.example', setting())).toBe(false);
     expect(isForwarded('https://10.0.0.1', undefined, setting())).toBe(false);
@@ -176,14 +179,14 @@ describe('proxyFor', () => {
 describe('credentials of a proxy', () => {
   const cluster = parse('proxy: "http://me:${PW}@proxy:3128"', { PW: PASSWORD });
 
-  it('are found in whatever is written, in the form in which they are sent too', () => {
+  it('are redacted, also in the encoding in which they are sent', () => {
     const redactor = new Redactor(loginSecrets(cluster.proxy));
     const basic = Buffer.from(`me:${PASSWORD}`).toString('base64');
     expect(redactor.text(`a ${PASSWORD} b Basic ${basic} c ${encodeURIComponent(PASSWORD)}`)).toBe('a ${PW} b Basic ${PW} c ${PW}');
     expect(loginSecrets(undefined)).toEqual([]);
   });
 
-  it('come out of a record as their name, and the proxy as it was', () => {
+  it('are stored in a record by name, and the rest of the proxy setting is kept', () => {
     const text = JSON.stringify(cluster);
     expect(text).not.toContain('p@ss');
     const read = reviveCluster(JSON.parse(text));

@@ -13,7 +13,7 @@ class FileTooLarge extends Error {
   }
 }
 
-/** The bytes of a configuration file. They are counted while it is read, because a pipe or device has no size. @throws where it is unreadable or too large */
+/** Reads a configuration file. It limits the size while reading, because a pipe or device reports none. @throws if it is unreadable or too large */
 export async function readConfigurationBytes(path: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of createReadStream(path, { end: MAX_CONFIGURATION_BYTES })) chunks.push(chunk);
@@ -22,7 +22,7 @@ export async function readConfigurationBytes(path: string): Promise<Buffer> {
   return bytes;
 }
 
-/** The text of a configuration file, as editors and shells save it. @throws where it is unreadable or too large */
+/** Reads a configuration file as UTF-8 or UTF-16. @throws if it is unreadable or too large */
 export const readConfigurationText = async (path: string): Promise<string> => decodeText(await readConfigurationBytes(path));
 
 function readAtMost(path: string, maxBytes: number): Buffer {
@@ -41,13 +41,13 @@ function readAtMost(path: string, maxBytes: number): Buffer {
   }
 }
 
-/** The bytes of a token, password or key file. @throws where it is unreadable or too large */
+/** Reads a token, password or key file. @throws if it is unreadable or too large */
 export const readSecretBytes = (path: string): Buffer => readAtMost(path, MAX_SECRET_FILE_BYTES);
 
-/** The bytes of a file that a spec names: a JSON Schema or an upload. @throws where it is unreadable or too large */
+/** Reads a file that a spec names: a JSON Schema or an upload. @throws if it is unreadable or too large */
 export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MAX_CONFIGURATION_BYTES);
 
-/** A token file's text. Tokens are ASCII, so other encodings are read as they are. @throws where it is unreadable or too large */
+/** Reads a token file. Tokens are ASCII, so a file in an unknown encoding is read as Latin-1. @throws if it is unreadable or too large */
 export function readTokenText(path: string): string {
   const bytes = readSecretBytes(path);
   const text = decodeText(bytes);
@@ -60,7 +60,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: 'it is a folder',
 };
 
-/** Why a file could not be read. */
+/** Explains to the user why a file could not be read. */
 export function whyUnreadable(cause: unknown): string {
   if (cause instanceof FileTooLarge) return cause.message;
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown error';

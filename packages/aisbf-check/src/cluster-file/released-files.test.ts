@@ -10,7 +10,7 @@ const stored = z.array(z.object({ from: z.string(), text: z.string(), cluster: z
 const filesOf = (commit: string) =>
   stored.parse(JSON.parse(readFileSync(join(import.meta.dirname, '../../../../fixtures/released', commit, 'cluster-files.json'), 'utf8')));
 
-/** An address of the kind that the variable is for. */
+/** Returns an address with the protocol that the variable needs. */
 function contentOf(name: string): string {
   if (name.includes('MYSQL')) return 'mysql://u:p@db.example/aisbf';
   if (name.includes('REDIS')) return 'redis://cache.example:6379/0';
@@ -18,7 +18,7 @@ function contentOf(name: string): string {
 }
 
 describe.each(['2a6bb79', '87fd6f3'])('a cluster file as the documentation of %s shows it', (commit) => {
-  it.each(filesOf(commit))('$from: means the same', ({ text, cluster }) => {
+  it.each(filesOf(commit))('$from: still has the same meaning', ({ text, cluster }) => {
     const env = Object.fromEntries([...text.matchAll(/\$\{(\w+)\}/g)].map(([, name = '']) => [name, contentOf(name)]));
     const read = parseCluster(text, { file: '/somewhere/aisbf-check.yaml', env, readFile: () => 'secret' });
     expect(JSON.parse(JSON.stringify(read))).toMatchObject(cluster);

@@ -14,14 +14,14 @@ function problemsOf(checks: readonly string[] | undefined): readonly string[] {
   }
 }
 
-describe('an id below require', () => {
-  it('that no check has is a problem of the file, with the nearest one', () => {
+describe('an id under require', () => {
+  it('is an error with a suggestion if no check has it', () => {
     expect(problemsOf(['node-health', 'node-models', 'mine'])).toEqual([
       '4:5 require[1]: no check has the id node-heath (did you mean node-health?)',
     ]);
   });
 
-  it('is a warning for who asks for warnings', () => {
+  it('is only a warning if the caller accepts warnings', () => {
     const warnings: string[] = [];
     const warn = ({ path, message }: Problem) => warnings.push(`${path}: ${message}`);
     const cluster = parseCluster(TEXT, { file: 'c.yaml', env: {}, readFile: () => '', checks: ['node-health', 'mine'], warn });
@@ -29,9 +29,9 @@ describe('an id below require', () => {
     expect(warnings).toEqual(['require[1]: no check has the id node-heath (did you mean node-health?)']);
   });
 
-  it("may be that of a check of one's own", () => {
+  it('may name a check of the user', () => {
     expect(problemsOf(['node-health', 'node-heath', 'mine'])).toEqual([]);
   });
 
-  it('is not looked at where nobody says which checks there are', () => expect(problemsOf(undefined)).toEqual([]));
+  it('is not validated if the caller lists no checks', () => expect(problemsOf(undefined)).toEqual([]));
 });

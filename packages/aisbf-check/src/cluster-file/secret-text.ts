@@ -1,12 +1,12 @@
 import { unquoted, withoutInvisible } from './typed-signs.js';
 
-/** A token or an address without what shells, editors and `docker run --env-file` leave around it. */
+/** Removes the quotes, spaces and invisible characters that shells, editors and `docker run --env-file` leave around a token or a URL. */
 export const bareValue = (text: string): string => unquoted(withoutInvisible(text).trim()).trim();
 
 /** Quotes and spaces may be part of a password; a line break at its end is not. */
 export const barePassword = (text: string): string => text.replace(/(?<![\r\n])[\r\n]+$/, '');
 
-/** A random token may hold `=` too, so the name must look like that of a variable. Base64 has it only at its end. */
+/** These match a pasted `NAME=value`. A random token may contain `=` too (Base64 only at its end), so the name must look like a variable. */
 const ASSIGNMENTS = [
   /^(export|set) +\w+=/,
   /^[A-Z]+(_[A-Z0-9]+)+ *=[^=]/,
@@ -16,13 +16,13 @@ const ASSIGNMENTS = [
 /** Servers refuse longer headers long before this. */
 const MAX_SECRET_LENGTH = 16_000;
 
-/** What a text is instead of a secret, and what to do. Never quotes it. */
-export function secretProblem(value: string, what: 'token' | 'password'): string | undefined {
+/** Explains why a value cannot be a token or password, and what to do. Returns undefined if it can be one. The message never quotes the value. */
+export function secretProblem(value: string, kind: 'token' | 'password'): string | undefined {
   if (value === '') return 'is empty';
-  if (value.length > MAX_SECRET_LENGTH) return `exceeds the limit of ${MAX_SECRET_LENGTH} characters: keep only the ${what}`;
-  if (ASSIGNMENTS.some((pattern) => pattern.test(value))) return `looks like NAME=value: keep only the ${what}`;
-  if (/^[{[]\s*($|(\{\s*)?"[^"]*"\s*[:,\]])/.test(value)) return `looks like JSON: keep only the ${what}`;
-  if (what === 'password') return undefined;
+  if (value.length > MAX_SECRET_LENGTH) return `exceeds the limit of ${MAX_SECRET_LENGTH} characters: keep only the ${kind}`;
+  if (ASSIGNMENTS.some((pattern) => pattern.test(value))) return `looks like NAME=value: keep only the ${kind}`;
+  if (/^[{[]\s*($|(\{\s*)?"[^"]*"\s*[:,\]])/.test(value)) return `looks like JSON: keep only the ${kind}`;
+  if (kind === 'password') return undefined;
   if (/^\$(\{.*\}|\(.*\)|[A-Z]+(_[A-Z0-9]+)+)$/.test(value)) return 'holds a variable that was not expanded: put the token itself there';
   if (/^(# |```)/.test(value)) return 'is a comment or a Markdown fence: keep only the token';
   if (/[\r\n]/.test(value)) return 'has several lines: keep only the token';

@@ -6,7 +6,7 @@ const parse = (text: string, warn?: ParseOptions['warn']) =>
   parseCluster(text, { file: '/somewhere/aisbf-check.yaml', env: { TOKEN: 'a-token' }, readFile: () => '', warn });
 
 describe('the short forms of a cluster file', () => {
-  it('take addresses, one user with a token and a list of models for a whole file', () => {
+  it('make addresses, one user with a token and a list of models a complete file', () => {
     const cluster = parse(`
 nodes: ["http://10.0.0.1:17765", "http://10.0.0.2:17765"]
 identities: [{ username: alice, token: "\${TOKEN}" }]
@@ -27,7 +27,7 @@ routes: ["autoselect:chat-default", "rotation:support-private-rotation", "alpha/
     });
   });
 
-  it('keep ids apart: a written one is kept, a made one gives way', () => {
+  it('keep explicit ids, and number generated ids that would collide', () => {
     const cluster = parse(`
 nodes: ["http://10.0.0.1", { id: node-1, url: "http://10.0.0.2" }]
 identities: [{ username: alice, token: "\${TOKEN}" }]
@@ -37,7 +37,7 @@ routes: ["rotation:chat", "autoselect:chat"]
     expect(cluster.routes.map(({ id }) => id)).toEqual(['chat', 'chat-2']);
   });
 
-  it('leave a dedicated test user out of the callers of a route', () => {
+  it('exclude the dedicated test user from the callers of a route', () => {
     const cluster = parse(`
 nodes: ["http://10.0.0.1"]
 identities: [{ username: alice, token: "\${TOKEN}" }, { username: probe, harness: true, token: "\${TOKEN}" }]
@@ -46,7 +46,7 @@ routes: ["rotation:chat", { id: own, model: "rotation:own" }]
     expect(cluster.routes.map(({ identities }) => identities)).toEqual([['alice'], ['alice']]);
   });
 
-  it('leave a global token out of the callers of what belongs to a user', () => {
+  it('exclude global tokens from the callers of a user-defined model', () => {
     const cluster = parse(`
 nodes: ["http://10.0.0.1"]
 identities: [{ username: alice, token: "\${TOKEN}" }, { id: ops, kind: global, token: "\${TOKEN}" }]
@@ -55,30 +55,30 @@ routes: ["rotation:chat", "user-rotation:mine", { id: own, model: "user-provider
     expect(cluster.routes.map(({ identities }) => identities)).toEqual([['alice', 'ops'], ['alice'], ['alice']]);
   });
 
-  it('ask whose a user route is where two users are declared', () => {
+  it('require identities for a user route if two users are declared', () => {
     const users = 'identities: [{ username: alice, token: "${TOKEN}" }, { username: bob, token: "${TOKEN}" }]';
     expect(() => parse(`nodes: ["http://10.0.0.1"]\n${users}\nroutes: ["user-provider:home"]\n`)).toThrow(
       /3:10 routes\[0\]\.identities is missing: which identity calls this route/,
     );
   });
 
-  it('say what is wrong at its place', () => {
+  it('report mistakes at their position', () => {
     expect(() => parse('nodes: [ftp://10.0.0.1]\n')).toThrow(/1:9 nodes\[0\]\.url/);
     expect(() => parse('nodes: ["http://10.0.0.1"]\nroutes: [chat]\n')).toThrow(/2:10 routes\[0\]\.model: not a model name/);
   });
 });
 
-describe('nodes of one address', () => {
+describe('nodes with the same address', () => {
   it.each([
     ['the same text', 'http://10.0.0.1:80', 'http://10.0.0.1:80'],
     ['the default port, the case and a slash', 'http://AI.example:80/', 'http://ai.example'],
-  ])('are taken, with a warning: %s', (_case, first, second) => {
+  ])('are accepted with a warning: %s', (_case, first, second) => {
     const warn = vi.fn();
     expect(parse(`nodes: ["${first}", "${second}"]\n`, warn).nodes).toHaveLength(2);
     expect(warn).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ message: 'same address as node-1: list each node once' }));
   });
 
-  it('are two where the Host header tells them apart, or anything else differs', () => {
+  it('cause no warning if the Host header or another part differs', () => {
     const one = '{ id: a, url: "http://10.0.0.1", host: a.example }';
     expect(
       parse(`nodes: [${one}, { id: b, url: "http://10.0.0.1", host: b.example }, "http://10.0.0.1:81", "https://10.0.0.1"]\n`).nodes,

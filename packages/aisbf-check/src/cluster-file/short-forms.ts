@@ -5,11 +5,11 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 const listOf = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
-/** What a cluster is called that has no name of its own. */
+/** The name of a cluster whose file sets none. */
 const DEFAULT_NAME = 'aisbf';
 
-/** An id that is not taken: the wanted one, else with a number behind it. */
-function free(wanted: string, taken: ReadonlySet<string>): string {
+/** Returns the wanted id, with a number appended if it is taken. */
+function uniqueId(wanted: string, taken: ReadonlySet<string>): string {
   for (let nth = 1; ; nth += 1) {
     const id = nth === 1 ? wanted : `${wanted}-${nth}`;
     if (!taken.has(id)) return id;
@@ -17,38 +17,38 @@ function free(wanted: string, taken: ReadonlySet<string>): string {
 }
 
 const idsOf = (list: readonly unknown[]): Set<string> =>
-  new Set(list.flatMap((one) => (isObject(one) && typeof one['id'] === 'string' ? [one['id']] : [])));
+  new Set(list.flatMap((item) => (isObject(item) && typeof item['id'] === 'string' ? [item['id']] : [])));
 
-/** An address alone is a node: `node-1`, `node-2` by its place in the list. */
-function nodesOf(list: readonly unknown[]): readonly unknown[] {
+/** Expands a plain URL to a node, named `node-1`, `node-2` and so on by its position. */
+function expandNodes(list: readonly unknown[]): readonly unknown[] {
   const taken = idsOf(list);
-  return list.map((one, index) => {
-    if (typeof one !== 'string') return one;
-    const id = free(`node-${index + 1}`, taken);
+  return list.map((node, index) => {
+    if (typeof node !== 'string') return node;
+    const id = uniqueId(`node-${index + 1}`, taken);
     taken.add(id);
-    return { id, url: one };
+    return { id, url: node };
   });
 }
 
-/** Who has a username is a user, called by it, unless the file says otherwise. */
-function identitiesOf(list: readonly unknown[]): readonly unknown[] {
-  return list.map((one) => {
-    if (!isObject(one)) return one;
-    const { username } = one;
-    // One that is a number gets one message, not three.
-    if (username === undefined) return one;
-    return { id: String(username), kind: 'user', ...one };
+/** An identity with a username defaults to the kind `user`, and to that name as its id. */
+function expandIdentities(list: readonly unknown[]): readonly unknown[] {
+  return list.map((identity) => {
+    if (!isObject(identity)) return identity;
+    const { username } = identity;
+    if (username === undefined) return identity;
+    // A username that is a number is accepted here, so that the schema reports one error for it and not three.
+    return { id: String(username), kind: 'user', ...identity };
   });
 }
 
 /** The operator of a cluster without authentication has no token to declare, but every route needs a caller. */
 function withAnonymousCaller(identities: readonly unknown[]): readonly unknown[] {
   const hasCaller = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
-  return hasCaller ? identities : [...identities, { id: free('anonymous', idsOf(identities)), kind: 'global' }];
+  return hasCaller ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
 }
 
-/** `autoselect:chat-default` is called `chat-default`, `alpha/chat-model` is called `alpha-chat-model`. */
-const nameOf = (model: string): string =>
+/** Derives the id of a route from its model: `autoselect:chat-default` gives `chat-default`, and `alpha/chat-model` gives `alpha-chat-model`. */
+const routeIdOf = (model: string): string =>
   model.replace(/^(rotations?|autoselect(ions)?|user-(provider|rotation|autoselect))[:/]/, '').replace(/[:/]/g, '-');
 
 interface Caller {
@@ -56,32 +56,33 @@ interface Caller {
   readonly isGlobal: boolean;
 }
 
-/** A model alone is a route, called by every identity that can: a global token reaches nothing that belongs to a user. */
-function routesOf(list: readonly unknown[], all: readonly Caller[]): readonly unknown[] {
+/** Expands a plain model to a route. A route without `identities` gets all that can call it. Global tokens cannot call user-defined models. */
+function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): readonly unknown[] {
   const taken = idsOf(list);
-  const everyone = all.map(({ id }) => id);
-  const users = all.filter(({ isGlobal }) => !isGlobal).map(({ id }) => id);
+  const everyone = callers.map(({ id }) => id);
+  const users = callers.filter(({ isGlobal }) => !isGlobal).map(({ id }) => id);
   const callersOf = (model: unknown): readonly string[] => {
     const belongsToUser = typeof model === 'string' && model.startsWith('user-');
-    // Without a user nobody can call it: the check says so, with what to declare.
+    // If there is no user, no identity can call it. The check then reports what to declare.
     if (!belongsToUser || users.length === 0) return everyone;
-    // With several users nothing says whose it is: the schema asks for a caller.
+    // With several users the owner is unknown. The empty list makes the schema report that.
     return users.length > 1 ? [] : users;
   };
-  return list.map((one) => {
-    if (typeof one === 'string') {
-      const id = free(nameOf(one), taken);
+  return list.map((route) => {
+    if (typeof route === 'string') {
+      const id = uniqueId(routeIdOf(route), taken);
       taken.add(id);
-      return { id, model: one, identities: callersOf(one) };
+      return { id, model: route, identities: callersOf(route) };
     }
-    return isObject(one) && one['identities'] === undefined ? { ...one, identities: callersOf(one['model']) } : one;
+    return isObject(route) && route['identities'] === undefined ? { ...route, identities: callersOf(route['model']) } : route;
   });
 }
 
 const callersAmong = (identities: readonly unknown[]): readonly Caller[] =>
-  identities.flatMap((one) => {
-    if (!isObject(one) || typeof one['id'] !== 'string' || one['kind'] === 'dashboard' || one['harness'] === true) return [];
-    return [{ id: one['id'], isGlobal: one['kind'] === 'global' }];
+  identities.flatMap((identity) => {
+    if (!isObject(identity) || typeof identity['id'] !== 'string' || identity['kind'] === 'dashboard' || identity['harness'] === true)
+      return [];
+    return [{ id: identity['id'], isGlobal: identity['kind'] === 'global' }];
   });
 
 /** `notify.webhook` may be its address alone, as `notify.slack` is. */
@@ -93,24 +94,24 @@ export function withLongWebhook(file: unknown): unknown {
 }
 
 /**
- * The long form of what may be written shortly, so that addresses, one user and a list of models are a whole cluster file: nodes as addresses,
- * users without id and kind, routes as models, no name. Everything else is left as it is, mistakes too. Pure.
+ * Expands the short forms of a cluster file before it is validated: nodes as plain URLs, users without id and kind, routes as plain models,
+ * and a missing name. Everything else stays unchanged, including mistakes.
  */
 export function expandShortForms(written: unknown): unknown {
   const value = withLongWebhook(written);
   if (!isObject(value)) return value;
   const nodes = listOf(value['nodes']);
-  const isOpen = value['authentication'] === false;
-  const listed = listOf(value['identities'] ?? (isOpen ? [] : undefined));
-  const identities = isOpen && listed !== undefined ? withAnonymousCaller(listed) : listed;
+  const isAuthDisabled = value['authentication'] === false;
+  const listed = listOf(value['identities'] ?? (isAuthDisabled ? [] : undefined));
+  const identities = isAuthDisabled && listed !== undefined ? withAnonymousCaller(listed) : listed;
   const routes = listOf(value['routes']);
-  const long = identities === undefined ? undefined : identitiesOf(identities);
+  const expandedIdentities = identities === undefined ? undefined : expandIdentities(identities);
   return {
     name: DEFAULT_NAME,
     ...value,
-    ...(nodes === undefined ? {} : { nodes: nodesOf(nodes) }),
-    ...omitUndefined({ identities: long }),
-    ...(routes === undefined ? {} : { routes: routesOf(routes, callersAmong(long ?? [])) }),
+    ...(nodes === undefined ? {} : { nodes: expandNodes(nodes) }),
+    ...omitUndefined({ identities: expandedIdentities }),
+    ...(routes === undefined ? {} : { routes: expandRoutes(routes, callersAmong(expandedIdentities ?? [])) }),
   };
 }
 
@@ -120,27 +121,29 @@ interface Shape {
   readonly items?: unknown;
 }
 
-const without = (schema: Shape, keys: readonly string[]): Shape => ({
+const withOptionalKeys = (schema: Shape, keys: readonly string[]): Shape => ({
   ...schema,
   ...(schema.required === undefined ? {} : { required: schema.required.filter((key) => !keys.includes(key)) }),
 });
 
-/** The JSON Schema of the long form, widened by the short ones, for editors. */
+/** Extends the JSON Schema of the long form so that editors accept the short forms too. */
 export function withShortForms(schema: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const { properties = {}, required = [] }: Shape = schema;
-  const list = (name: string, item: (long: Shape) => unknown): Readonly<Record<string, unknown>> => {
-    const known = properties[name];
-    const items = isObject(known) ? known['items'] : undefined;
-    return isObject(known) && isObject(items) ? { [name]: { ...known, items: item(items) } } : {};
+  const widenItems = (name: string, widen: (long: Shape) => unknown): Readonly<Record<string, unknown>> => {
+    const property = properties[name];
+    const items = isObject(property) ? property['items'] : undefined;
+    return isObject(property) && isObject(items) ? { [name]: { ...property, items: widen(items) } } : {};
   };
   const orText = (long: Shape, description: string): unknown => ({ anyOf: [{ type: 'string', description }, long] });
   return {
     ...schema,
     properties: {
       ...properties,
-      ...list('nodes', (long) => orText(long, 'An address: the node is called node-1, node-2 ... by its position.')),
-      ...list('identities', (long) => without(long, ['id', 'kind'])),
-      ...list('routes', (long) => orText(without(long, ['identities']), 'A model: the route is called by its id, for every identity.')),
+      ...widenItems('nodes', (long) => orText(long, 'An address. The node is named node-1, node-2 ... by its position.')),
+      ...widenItems('identities', (long) => withOptionalKeys(long, ['id', 'kind'])),
+      ...widenItems('routes', (long) =>
+        orText(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),
+      ),
     },
     required: required.filter((key) => key !== 'name'),
   };

@@ -2,7 +2,7 @@ import { oncePer } from '../model/once.js';
 import type { Limits, Route, TimeoutKey } from './cluster.js';
 
 export const DEFAULT_TIMEOUTS_MS: Readonly<Record<TimeoutKey, number>> = {
-  // AISBF gives up on its database after 10 s, and only then says so: a limit of 10 s would win that race half of the time.
+  // AISBF reports a database time-out after 10 s. With a limit of 10 s, that response would be missed half of the time.
   headersTimeoutMs: 11_000,
   bodyTimeoutMs: 15_000,
   requestTimeoutMs: 20_000,
@@ -55,7 +55,7 @@ function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined)
   return longerLimits.reduce(longer, { ms: DEFAULT_CHAT_TIMEOUT_MS, key: routeKey });
 }
 
-/** Returns the time-outs of a chat on which these routes depend. The most patient route decides. */
+/** Returns the time-outs of a chat that these routes depend on. The longest time-out of any route applies. */
 export function chatTimeouts(limits: Limits, routes: readonly Route[]): Timeouts {
   return forEachKey((key) => (routes.length === 0 ? [undefined] : routes).map((route) => routeTimeout(limits, key, route)).reduce(longer));
 }

@@ -42,12 +42,12 @@ test.each([
   expect(await load(bytes)).toEqual(await load(CLEAN));
 });
 
-test('a space that is meant stays as it is', async () => {
+test('a special space inside a text is kept', async () => {
   const text = CLEAN.replace('drain', '').replace('"http://n1" }', '"http://n1", drain: { reason: "10\u00a0GB", expires: 2030-01-01 } }');
   expect(await load(text)).toMatchObject({ nodes: [{ drain: { reason: '10\u00a0GB' } }] });
 });
 
-test('an encoding that cannot be told is named with the first place where it shows', async () => {
+test('an unknown encoding is reported at its first invalid character', async () => {
   const loading = load(Buffer.from(CLEAN, 'latin1'));
   await expect(loading).rejects.toThrow(ClusterFileError);
   await expect(loading).rejects.toMatchObject({ problems: [{ line: 1, column: 8, message: expect.stringContaining('Save it as UTF-8') }] });
@@ -64,6 +64,6 @@ test.each([
   ],
   ['marks of a code block', `\`\`\`yaml\n${CLEAN.replace('["rotation:chat"]', '\n  - rotation:chat')}`, '1:1  a Markdown fence'],
   ['a second document', `${CLEAN}---\n${CLEAN}`, '7:1  a second document begins here'],
-])('%s: the message names the cause and its place, and nothing else', (_slip, text, line) => {
+])('%s: the message names only the cause and its position', (_slip, text, line) => {
   expect(linesOf(problemsOf(text, ENV))).toEqual([expect.stringContaining(line)]);
 });

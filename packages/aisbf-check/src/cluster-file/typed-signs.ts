@@ -1,12 +1,13 @@
 /*
- * Signs that word processors, chats and web pages put in place of those that YAML knows. They look alike, so that the message must name them.
+ * Detects and repairs the look-alike characters that word processors, chat tools and web pages put into YAML. Users cannot see the
+ * difference, so error messages must name them.
  */
 
-/** Spaces that are none to YAML (https://yaml.org/spec/1.2.2/#white-space-characters). */
+/** Spaces that YAML does not treat as white space (https://yaml.org/spec/1.2.2/#white-space-characters). */
 const OTHER_SPACE = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const SPACES = new RegExp(`[ ${OTHER_SPACE}]+`, 'g');
 
-/** Makes spaces plain at the beginning and end of a line, and beside YAML's punctuation. In the middle of a text they may be meant. */
+/** Replaces special spaces at the start and end of a line, and beside YAML punctuation. Inside a text they may be intended. */
 function plainIfStructural(spaces: string, offset: number, text: string): string {
   const [before = '\n', after = '\n'] = [text[offset - 1], text[offset + spaces.length]];
   return '\r\n:,{[-'.includes(before) || '\r\n}]#'.includes(after) ? ' '.repeat(spaces.length) : spaces;
@@ -21,7 +22,7 @@ export const withoutInvisible = (text: string): string => text.replace(INVISIBLE
 const FENCED = /^(\s*)(?:```|~~~).*(\r?\n[\s\S]*\n) *(?:```|~~~)\s*$/;
 const EMPTY_LAST_DOCUMENT = /\n---\s*$/;
 
-/** The text as its author saw it, with every line where it was. */
+/** Removes invisible characters, special spaces, a Markdown fence and an empty last document. Line numbers stay the same. */
 export const asPlainYaml = (text: string): string =>
   withoutInvisible(text)
     .replace(/\r(?!\n)/g, '\n')
@@ -33,10 +34,10 @@ const QUOTES = '\\u2018-\\u201f\\u00ab\\u00bb\\u2039\\u203a';
 const QUOTED = new RegExp(`^[${QUOTES}][^${QUOTES}]*[${QUOTES}"']$|^[“„][^${QUOTES}]*$|^[^${QUOTES}]*”$`);
 const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${QUOTES}](.*)[${QUOTES}])$`, 's');
 
-/** Without one pair of straight or typographic quotes around it. */
+/** Removes one pair of straight or typographic quotes around a text. */
 export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$1$2$3');
 
-/** Whether typographic quotes enclose a text that has no others: YAML takes them for a part of it. */
+/** Whether typographic quotes enclose a text that contains no others. YAML would treat them as part of the value. */
 export const isInTypedQuotes = (text: string): boolean => QUOTED.test(text);
 
 export const TYPED_QUOTES = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
@@ -53,13 +54,13 @@ interface TypingMistake {
 }
 
 const TYPED_VALUE = new RegExp(`(?:[:,{[-]\\s+|[{[])[${QUOTES}]`);
-/** Not in a list, where `rotation:chat` is a text. */
-const GLUED = /^\s*[A-Za-z]\w*:(?=[^\s/])/;
+/** Matches `key:value` without a space. It does not match a list item, where `rotation:chat` is a valid text. */
+const MISSING_SPACE = /^\s*[A-Za-z]\w*:(?=[^\s/])/;
 const IN_STRAIGHT_QUOTES = /"[^"]*"?|'[^']*'?/g;
 const VARIABLE = /\{\{ *\w+ *\}\}/;
 const FENCE = /^\s*```/;
 
-/** What in a line makes it no YAML, where that is one of the usual slips. */
+/** Finds a common typing mistake that makes a line invalid YAML. */
 export function slipIn(line: string): TypingMistake | undefined {
   if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
   if (/^ *\t/.test(line)) return { column: 1, message: TAB };
@@ -70,6 +71,6 @@ export function slipIn(line: string): TypingMistake | undefined {
   if (typed !== null) return { column: typed.index + typed[0].length, message: TYPED_QUOTES };
   const variable = line.replace(IN_STRAIGHT_QUOTES, (quoted) => ' '.repeat(quoted.length)).search(VARIABLE);
   if (variable >= 0) return { column: variable + 1, message: UNQUOTED_VARIABLE };
-  const glued = GLUED.exec(line);
-  return glued === null ? undefined : { column: glued[0].length, message: 'a space is missing after this colon' };
+  const missingSpace = MISSING_SPACE.exec(line);
+  return missingSpace === null ? undefined : { column: missingSpace[0].length, message: 'a space is missing after this colon' };
 }

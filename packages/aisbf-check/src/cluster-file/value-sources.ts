@@ -4,27 +4,27 @@ import { addressProblem } from './address-problem.js';
 import { whyUnreadable } from './read-text.js';
 import { barePassword, bareValue, secretProblem } from './secret-text.js';
 
-/** Where values that are not written in the cluster file come from. */
+/** The sources of values that a cluster file refers to: environment variables and other files. */
 export interface ValueSources {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The folder that relative paths start from: the cluster file's own. */
+  /** The folder of the cluster file, which relative paths start from. */
   readonly folder: string;
-  /** @throws where the file cannot be read */
+  /** @throws if the file cannot be read */
   readonly readFile: (path: string) => string;
 }
 
 export type Resolved<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly string[] };
 
 const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
-const WHOLE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
+const SINGLE_REFERENCE = /^\$\{([A-Za-z_][A-Za-z0-9_]*)\}$/;
 
 /** The patterns that take an address apart are slow on very long texts. */
 export const MAX_ADDRESS_LENGTH = 4_000;
 export const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
 
 /**
- * The text with each `${NAME}` replaced by that environment variable. Problems name variables, never values.
- * Left of the `@` of an address the values are percent-encoded, so that a password may hold any character.
+ * Replaces each `${NAME}` with that environment variable. Error messages name variables, but never their values.
+ * Values in the credentials of a URL are percent-encoded, so that a password may contain any character.
  */
 export function expand(text: string, sources: ValueSources): Resolved<string> {
   if (text.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
@@ -32,24 +32,24 @@ export function expand(text: string, sources: ValueSources): Resolved<string> {
   const credentialsEnd = /^\w+:\/\/[^/]*@/.exec(text)?.[0].length ?? 0;
   const value = text.replaceAll(REFERENCE, (_, name: string, offset: number) => {
     const found = sources.env[name];
-    if (found === undefined || found === '') problems.push(missing(name, found));
+    if (found === undefined || found === '') problems.push(describeMissingVariable(name, found));
     return offset < credentialsEnd ? encodeURIComponent(barePassword(found ?? '')) : bareValue(found ?? '');
   });
   if (/\$\{/.test(text.replaceAll(REFERENCE, ''))) problems.push(`a \${ is not followed by a variable name and }`);
   return problems.length > 0 ? { ok: false, problems: [...new Set(problems)] } : { ok: true, value };
 }
 
-const missing = (name: string, found: string | undefined): string =>
+const describeMissingVariable = (name: string, found: string | undefined): string =>
   `the environment variable ${name} is ${found === undefined ? 'not set' : 'empty'}`;
 
 /**
- * A token from `${NAME}` (the whole value) or from the first line of a file. It is named by the variable, or by the file's absolute path,
- * which holds a slash: so whoever prints a name can tell the two apart.
+ * Reads a token from a variable (`${NAME}`) or from the first line of a file. The secret is named after the variable or the absolute path.
+ * Only a path contains a slash, so the name shows which source it is.
  */
 export function resolveToken(
   written: string | { readonly file: string },
   sources: ValueSources,
-  what: 'token' | 'password' = 'token',
+  kind: 'token' | 'password' = 'token',
 ): Resolved<Secret> {
   if (typeof written !== 'string') {
     const path = absolute(written.file, sources);
@@ -61,32 +61,25 @@ export function resolveToken(
         return { ok: false, problems: ['a backslash in double quotes begins an escape: put the path in single quotes'] };
       return { ok: false, problems: [`cannot read ${written.file}: ${whyUnreadable(cause)}`] };
     }
-    return taken(
-      text
-        .trim()
-        .split(/[\r\n]/, 1)[0]
-        ?.trim() ?? '',
-      `the first line of ${written.file}`,
-      path,
-      what,
-    );
+    const [firstLine = ''] = text.trim().split(/[\r\n]/, 1);
+    return toSecret(firstLine.trim(), `the first line of ${written.file}`, path, kind);
   }
-  const name = WHOLE.exec(written)?.[1];
+  const name = SINGLE_REFERENCE.exec(written)?.[1];
   if (name === undefined) {
     return {
       ok: false,
-      problems: [`never put a ${what} in this file; write "\${NAME}" or { file: PATH }`],
+      problems: [`never put a ${kind} in this file; write "\${NAME}" or { file: PATH }`],
     };
   }
   const value = sources.env[name];
-  if (value === undefined || value === '') return { ok: false, problems: [missing(name, value)] };
-  return taken(value, `the environment variable ${name}`, name, what);
+  if (value === undefined || value === '') return { ok: false, problems: [describeMissingVariable(name, value)] };
+  return toSecret(value, `the environment variable ${name}`, name, kind);
 }
 
-/** A secret without a value, if its variable is not set or its file cannot be read; else undefined. */
+/** Returns an empty secret if the variable is not set or the file cannot be read, and otherwise undefined. */
 export function unsetIn(written: string | { readonly file: string }, sources: ValueSources): Secret | undefined {
   if (typeof written === 'string') {
-    const name = WHOLE.exec(written)?.[1];
+    const name = SINGLE_REFERENCE.exec(written)?.[1];
     return name !== undefined && !sources.env[name] ? new Secret(name, '') : undefined;
   }
   const path = absolute(written.file, sources);
@@ -94,22 +87,22 @@ export function unsetIn(written: string | { readonly file: string }, sources: Va
     sources.readFile(path);
     return undefined;
   } catch {
-    // The command that needs it names the file.
+    // The command that needs the secret reports the missing file.
     return new Secret(path, '');
   }
 }
 
-/** Each `${NAME}` of a text whose variable is not set. */
+/** Returns the `${NAME}` references in a text whose variables are not set. */
 export const unsetReferences = (text: string, { env }: ValueSources): readonly string[] =>
   [...text.matchAll(REFERENCE)].flatMap(([reference, name = '']) => (env[name] ? [] : [reference]));
 
-function taken(text: string, where: string, name: string, what: 'token' | 'password'): Resolved<Secret> {
-  const value = what === 'token' ? bareValue(text).replace(/^Bearer +/i, '') : barePassword(text);
-  const problem = secretProblem(value, what);
-  return problem === undefined ? { ok: true, value: new Secret(name, value) } : { ok: false, problems: [`${where} ${problem}`] };
+function toSecret(text: string, origin: string, name: string, kind: 'token' | 'password'): Resolved<Secret> {
+  const value = kind === 'token' ? bareValue(text).replace(/^Bearer +/i, '') : barePassword(text);
+  const problem = secretProblem(value, kind);
+  return problem === undefined ? { ok: true, value: new Secret(name, value) } : { ok: false, problems: [`${origin} ${problem}`] };
 }
 
-/** A store's address: text in which passwords are `${NAME}`, or one `${NAME}` as a whole. */
+/** Resolves the URL of MySQL or Redis. Either the whole URL or its password must be a `${NAME}`, if it has a password. */
 export function resolveStoreUrl(written: string, protocols: readonly string[], key: string, sources: ValueSources): Resolved<Secret> {
   if (written.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
   if (/\/\/[^/@]*:(?![^@]*\$\{)[^/@]+@/.test(written)) {
@@ -122,17 +115,17 @@ export function resolveStoreUrl(written: string, protocols: readonly string[], k
     return { ok: false, problems: [addressProblem(expanded.value, protocols, 'HOST:PORT/...')] };
   }
   const names = [...written.matchAll(REFERENCE)].map((match) => match[1] ?? '');
-  const whole = WHOLE.exec(written)?.[1];
-  return { ok: true, value: new Secret(whole ?? (names.length > 0 ? names.join('+') : key), expanded.value) };
+  const singleVariable = SINGLE_REFERENCE.exec(written)?.[1];
+  return { ok: true, value: new Secret(singleVariable ?? (names.length > 0 ? names.join('+') : key), expanded.value) };
 }
 
-/** Whether the variable that names a store's address holds only a part of it. */
+/** Whether the variable behind a store's URL holds only a part of that URL. */
 export function isComposed(url: Secret, { env }: ValueSources): boolean {
   const value = env[url.name];
   return value !== undefined && bareValue(value) !== url.reveal();
 }
 
-/** A base address of HTTP, without the trailing slash. */
+/** Resolves and validates an HTTP base URL, and removes its trailing slash. */
 export function resolveHttpUrl(written: string, sources: ValueSources): Resolved<string> {
   const expanded = expand(written, sources);
   if (!expanded.ok) return expanded;

@@ -8,7 +8,7 @@ const STORE_SCHEMES: Readonly<Record<string, string>> = { mysql: 'mysql', redis:
 const ADDRESS_KEYS = new Set(['nodes', 'url', 'writeUrl', 'nodesAccount', 'proxy']);
 const PLACEHOLDER = 'placeholder';
 
-/** A value that is valid where the variable stands: a whole address, its scheme, its port, or any other text. */
+/** Returns a placeholder that is valid at the position of a variable: a whole URL, its scheme, its port, or any other text. */
 function placeholderAt(keys: readonly string[], before: string, after: string): string {
   if (!ADDRESS_KEYS.has(keys.at(-1) ?? '')) return PLACEHOLDER;
   const scheme = STORE_SCHEMES[keys[0] ?? ''] ?? 'http';
@@ -48,7 +48,7 @@ export async function loadSpecsNamedIn(path: string, cluster: Cluster): Promise<
 export interface ClusterWithoutSecrets {
   /** Nothing may be sent to this cluster, because its secrets and the addresses from variables are placeholders. */
   readonly cluster: Cluster;
-  /** The file as YAML gives it. */
+  /** The parsed YAML, before validation and defaults. */
   readonly written: unknown;
   /** The environment variables that hold its addresses and secrets. */
   readonly variables: readonly string[];

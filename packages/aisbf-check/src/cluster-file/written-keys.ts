@@ -6,8 +6,8 @@ const anyObject = z.record(z.string(), z.unknown()).catch({});
 const writtenFile = z.object({ limits: anyObject, routes: z.array(anyObject).catch([]) });
 
 /**
- * Marks what the user wrote out. After defaults and short forms are filled in, nothing else tells it from a default.
- * @param written the file as YAML gave it
+ * Notes in the cluster which time-outs and route identities the user set explicitly. Otherwise they could not be distinguished from defaults.
+ * @param written the parsed YAML, before validation and defaults
  */
 export function withWrittenKeys(cluster: Cluster, written: unknown): Cluster {
   const { limits, routes } = writtenFile.parse(written);

@@ -7,7 +7,7 @@ const MAX_LIST_ITEMS = 10_000;
 /** The library compares every key of a map with every other, and searches all anchors for each alias. */
 const MAX_MAP_KEYS = 2_000;
 const MAX_ALIASES = 5_000;
-/** The library, and the schema after it, call themselves for each level. */
+/** The library and the schema both recurse once per level. */
 const MAX_DEPTH = 100;
 const MAX_VALUES = 200_000;
 
@@ -33,7 +33,7 @@ function limitExceeded({ stack }: Parser, tokens: number, aliases: number): stri
   return entries > MAX_LIST_ITEMS ? `this list exceeds the limit of ${MAX_LIST_ITEMS} items` : undefined;
 }
 
-/** The first place where a text would cost the YAML library too much memory or time. Reading stops there. */
+/** Checks that parsing a text will not take too much memory or time. It stops at the first limit that is exceeded, and returns its position. */
 export function yamlLimitProblem(text: string): Problem | undefined {
   const lines = new LineCounter();
   lines.addNewLine(0);

@@ -12,21 +12,21 @@ export interface SourcePosition {
   readonly column: number;
 }
 
-/** A YAML text, parsed, that can still say where each key and value stood. */
+/** A parsed YAML text that knows the position of each key and value. */
 export interface YamlSource {
   readonly value: unknown;
-  /** True where the text is no YAML at all, so that nothing more can be said of it. */
+  /** True if the text could not be parsed, so that it cannot be validated further. */
   readonly broken: boolean;
   readonly problems: readonly Problem[];
-  /** Where the value at `path` stands; of a missing one, the deepest part that is there. */
+  /** Returns the position of the value at `path`, or that of its closest existing parent. */
   valueAt(path: Path): SourcePosition;
   keyAt(path: Path): SourcePosition;
   /** The text of a line, without its line break. */
   lineText(line: number): string;
 }
 
-/** Own words for what the YAML library finds: its own quote the text, and the text may hold what must not be quoted. */
-const WORDS: Readonly<Record<string, string>> = {
+/** Our messages for the error codes of the YAML library. Its own messages quote the text, which may contain secrets. */
+const MESSAGES: Readonly<Record<string, string>> = {
   DUPLICATE_KEY: 'duplicate key: remove one of the two',
   TAB_AS_INDENT: TAB,
   BAD_INDENT: 'wrong indentation: align this line with the others of its block',
@@ -42,20 +42,20 @@ const WORDS: Readonly<Record<string, string>> = {
   UNEXPECTED_TOKEN: `unexpected character (within { } and [ ], \${NAME} must be in quotes)`,
 };
 
-/** One code of the library may stand for several mistakes; its words tell them apart, and those quote nothing but the bracket. */
-function byMessage({ code, message }: YAMLParseError): string | undefined {
-  if (code === 'MISSING_CHAR' && message.startsWith('Implicit map keys')) return WORDS['MULTILINE_IMPLICIT_KEY'];
+/** Some error codes cover several mistakes, which only the library's message distinguishes. The result quotes at most a bracket. */
+function specificMessage({ code, message }: YAMLParseError): string | undefined {
+  if (code === 'MISSING_CHAR' && message.startsWith('Implicit map keys')) return MESSAGES['MULTILINE_IMPLICIT_KEY'];
   if (code === 'MISSING_CHAR' && message.startsWith('Comments')) return 'a space is missing before this comment';
   const closing = code === 'BAD_INDENT' ? /end with a ([}\]])$/.exec(message)?.[1] : undefined;
   return closing === undefined ? undefined : `a closing ${closing} is missing before this line, or the line needs more indentation`;
 }
 
-/** Of a text that is no YAML: the slips that explain it. What the library says of later lines follows from them. */
-function slipsIn(text: string, errorLines: readonly number[]): readonly Problem[] {
-  const written = text.split('\n');
+/** Finds common typing mistakes on the lines with errors. They replace the library's errors, which are mostly their consequences. */
+function typingMistakesIn(text: string, errorLines: readonly number[]): readonly Problem[] {
+  const lines = text.split('\n');
   return errorLines.flatMap((line) => {
-    const slip = slipIn(written[line - 1] ?? '');
-    return slip === undefined ? [] : [{ line, path: '', ...slip }];
+    const mistake = slipIn(lines[line - 1] ?? '');
+    return mistake === undefined ? [] : [{ line, path: '', ...mistake }];
   });
 }
 
@@ -65,10 +65,10 @@ const OTHER_ENCODING =
   'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
 const MIXED_ENCODINGS = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
 
-/** Values that are valid YAML, but not what their author meant. In prose, typographic signs may be meant. */
-function misreadValuesIn(document: Document.Parsed, text: string, place: (offset: number) => SourcePosition): readonly Problem[] {
+/** Finds values that are valid YAML, but not what the author meant. A `reason` is prose, so it may contain typographic characters. */
+function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];
-  const report = (offset: number, message: string): void => void problems.push({ ...place(offset), path: '', message });
+  const report = (offset: number, message: string): void => void problems.push({ ...positionAt(offset), path: '', message });
   visit(document, {
     // YAML reads `{{name}}` as a map whose key is a map.
     Map(_key, { items, range }) {
@@ -87,7 +87,7 @@ function misreadValuesIn(document: Document.Parsed, text: string, place: (offset
   return problems;
 }
 
-const refused = (problem: Problem): YamlSource => ({
+const unparsedSource = (problem: Problem): YamlSource => ({
   value: undefined,
   broken: true,
   problems: [problem],
@@ -96,46 +96,47 @@ const refused = (problem: Problem): YamlSource => ({
   lineText: () => '',
 });
 
+/** Parses YAML that a user wrote. Mistakes are returned as problems with line and column, and are not thrown. */
 export function readYaml(written: string): YamlSource {
   const text = asPlainYaml(written);
   const tooLarge = yamlLimitProblem(text);
-  if (tooLarge !== undefined) return refused(tooLarge);
+  if (tooLarge !== undefined) return unparsedSource(tooLarge);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, merge: true });
 
-  const place = (offset: number): SourcePosition => {
+  const positionAt = (offset: number): SourcePosition => {
     const { line, col } = lines.linePos(offset);
     return { line, column: col };
   };
   const tree = new YamlTree(document);
   const tooManyValues = expandedSizeProblem(tree.expandedSize());
-  if (tooManyValues !== undefined) return refused(tooManyValues);
+  if (tooManyValues !== undefined) return unparsedSource(tooManyValues);
 
   const seenLines = new Set<number>();
   const problems: Problem[] = [];
   for (const error of document.errors) {
-    const at = place(error.pos[0]);
-    if (seenLines.has(at.line)) continue;
-    seenLines.add(at.line);
+    const position = positionAt(error.pos[0]);
+    if (seenLines.has(position.line)) continue;
+    seenLines.add(position.line);
     const key = error.code === 'DUPLICATE_KEY' ? (/^["']?([\w.-]+)/.exec(text.slice(error.pos[0]))?.[1] ?? '') : '';
     problems.push({
-      ...at,
+      ...position,
       path: key,
-      message: byMessage(error) ?? WORDS[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
+      message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
     });
   }
   const hasZeros = text.includes('\0');
   const broken = hasZeros || document.errors.some((error) => error.code !== 'DUPLICATE_KEY');
-  const slips = hasZeros
-    ? [{ ...place(text.indexOf('\0')), path: '', message: MIXED_ENCODINGS }]
+  const mistakes = hasZeros
+    ? [{ ...positionAt(text.indexOf('\0')), path: '', message: MIXED_ENCODINGS }]
     : broken
-      ? slipsIn(text, [...seenLines])
-      : misreadValuesIn(document, text, place);
-  if (broken && slips.length > 0) problems.length = 0;
-  problems.push(...slips);
+      ? typingMistakesIn(text, [...seenLines])
+      : misreadValuesIn(document, text, positionAt);
+  if (broken && mistakes.length > 0) problems.length = 0;
+  problems.push(...mistakes);
   for (const { range } of broken ? [] : tree.aliasesWithoutAnchor)
-    problems.push({ ...place(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
-  const isConvertible = !broken && tree.aliasesWithoutAnchor.length === 0 && !slips.some(({ message }) => message === UNQUOTED_VARIABLE);
+    problems.push({ ...positionAt(range?.[0] ?? 0), path: '', message: NO_ANCHOR });
+  const isConvertible = !broken && tree.aliasesWithoutAnchor.length === 0 && !mistakes.some(({ message }) => message === UNQUOTED_VARIABLE);
   // The size is checked above. The library's own limit would refuse an anchor that is used 100 times.
   const converted = isConvertible ? convert(() => document.toJS({ maxAliasCount: -1 })) : undefined;
   if (converted?.ok === false) problems.push({ line: 1, column: 1, path: '', message: 'a merge key (<<) takes only maps' });
@@ -143,13 +144,13 @@ export function readYaml(written: string): YamlSource {
     value: converted?.ok ? converted.value : undefined,
     broken: converted?.ok !== true,
     problems,
-    valueAt: (path) => place(tree.offsetsAt(path).value),
-    keyAt: (path) => place(tree.offsetsAt(path).key),
+    valueAt: (path) => positionAt(tree.offsetsAt(path).value),
+    keyAt: (path) => positionAt(tree.offsetsAt(path).key),
     lineText: (line) => text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]).trimEnd(),
   };
 }
 
-/** The library throws on a merge of something that is no map; its words quote the text, so only the fact is kept. */
+/** The library throws if `<<` merges something that is not a map. Its message quotes the text, so it is discarded. */
 function convert(read: () => unknown): { readonly ok: true; readonly value: unknown } | { readonly ok: false } {
   try {
     return { ok: true, value: read() };

@@ -34,7 +34,7 @@ export class YamlTree {
     return [...this.targets].flatMap(([alias, target]) => (target === undefined ? [alias] : []));
   }
 
-  /** How many values a node stands for with its aliases written out. A node that contains itself stands for infinitely many. */
+  /** Counts the values of a node with all aliases expanded. The count is infinite for a node that contains itself. */
   expandedSize(written: unknown = this.document.contents): number {
     const node = this.resolve(written);
     if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);

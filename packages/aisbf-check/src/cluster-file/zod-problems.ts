@@ -2,20 +2,20 @@ import { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
 import type { Path } from './yaml-source.js';
 
-/** A problem whose place is still a path into the file. */
+/** A validation error that is located by its path in the file, and has no line and column yet. */
 export interface Finding {
   readonly path: Path;
-  /** Whether the key itself is at fault or what stands behind it. */
+  /** Whether the error points at the key or at its value. */
   readonly at: 'key' | 'value';
   readonly message: string;
 }
 
-/** Every issue in the words of a cluster file's author. Messages never quote values, as a value may be a secret. */
+/** Translates Zod's issues into messages for the author of the file. They never quote a value, because it may be a secret. */
 export function findingsOf(issues: readonly z.core.$ZodIssue[], schema: z.ZodType, value: unknown, isWholeFile = true): readonly Finding[] {
-  return issues.flatMap((issue) => findingsOfIssue(issue, schema, value, isWholeFile));
+  return issues.flatMap((issue) => translateIssue(issue, schema, value, isWholeFile));
 }
 
-function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown, isWholeFile: boolean): readonly Finding[] {
+function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown, isWholeFile: boolean): readonly Finding[] {
   const path = issue.path.filter((step) => typeof step !== 'symbol');
   switch (issue.code) {
     case 'unrecognized_keys': {
@@ -23,19 +23,19 @@ function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkn
       return issue.keys.map((key) => ({
         path: [...path, key],
         at: 'key',
-        message: key.includes(':') ? 'a space is missing after the colon' : `unknown key${didYouMean(key, known) || list(known)}`,
+        message: key.includes(':') ? 'a space is missing after the colon' : `unknown key${didYouMean(key, known) || suggestKeys(known)}`,
       }));
     }
     case 'invalid_type': {
       const found = valueAt(value, path);
-      if (found === undefined) return [{ path, at: 'value', message: `is missing: add ${article(issue.expected)}` }];
-      const isGlued = issue.expected === 'object' && typeof found === 'string' && /^\w+:[^\s/]/.test(found);
-      const hint = isGlued ? ': a space is missing after the colon' : quotingHint(issue.expected, found);
+      if (found === undefined) return [{ path, at: 'value', message: `is missing: add ${describeType(issue.expected)}` }];
+      const lacksSpace = issue.expected === 'object' && typeof found === 'string' && /^\w+:[^\s/]/.test(found);
+      const hint = lacksSpace ? ': a space is missing after the colon' : quotingHint(issue.expected, found);
       return [
         {
           path,
           at: 'value',
-          message: `${isWholeFile && path.length === 0 ? 'the file ' : ''}must be ${article(issue.expected)}, not ${article(kindOf(found))}${hint}`,
+          message: `${isWholeFile && path.length === 0 ? 'the file ' : ''}must be ${describeType(issue.expected)}, not ${describeType(kindOf(found))}${hint}`,
         },
       ];
     }
@@ -52,18 +52,18 @@ function findingsOfIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkn
           {
             path,
             at: 'value',
-            message: valueAt(value, path) === undefined ? 'is missing' : `cannot be ${article(kindOf(valueAt(value, path)))}`,
+            message: valueAt(value, path) === undefined ? 'is missing' : `cannot be ${describeType(kindOf(valueAt(value, path)))}`,
           },
         ];
       }
-      return nearest.flatMap((inner) => findingsOfIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile));
+      return nearest.flatMap((inner) => translateIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile));
     }
     default:
       return [{ path, at: 'value', message: issue.message }];
   }
 }
 
-/** YAML decides the type by the quotes. */
+/** Returns a hint for a value of the wrong type. In YAML, quotes often decide the type. */
 function quotingHint(expected: string, found: unknown): string {
   if (expected === 'string' && (typeof found === 'number' || typeof found === 'boolean')) return ': put it in quotes';
   if (typeof found !== 'string') return '';
@@ -72,23 +72,23 @@ function quotingHint(expected: string, found: unknown): string {
   return expected === 'boolean' && /^(true|false)$/.test(found) ? ': remove the quotes' : '';
 }
 
-/** Of a union's branches the one for the kind of value that is written: an object's own mistakes, not 'expected string'. */
+/** Picks the branch of a union that matches the type of the value, so that an object gets its own errors and not "expected string". */
 function nearestBranch(errors: readonly (readonly z.core.$ZodIssue[])[], found: unknown): readonly z.core.$ZodIssue[] | undefined {
   if (found === undefined) return undefined;
   return errors.find((branch) => !branch.some((issue) => issue.code === 'invalid_type' && issue.path.length === 0));
 }
 
 function valueAt(value: unknown, path: Path): unknown {
-  let here = value;
+  let current = value;
   for (const step of path) {
-    if (Array.isArray(here)) here = here[Number(step)];
-    else if (typeof here === 'object' && here !== null) here = Object.entries(here).find(([key]) => key === String(step))?.[1];
+    if (Array.isArray(current)) current = current[Number(step)];
+    else if (typeof current === 'object' && current !== null) current = Object.entries(current).find(([key]) => key === String(step))?.[1];
     else return undefined;
   }
-  return here;
+  return current;
 }
 
-/** The schema that judges what stands at `path`, through optionals, defaults, transforms and unions. */
+/** Returns the schema that validates the value at `path`. It looks through optionals, defaults, transforms and unions. */
 function schemaAt(schema: z.core.$ZodType, path: Path): z.core.$ZodType | undefined {
   const [step, ...rest] = path;
   const bare = unwrap(schema);
@@ -118,11 +118,11 @@ function unwrap(schema: z.core.$ZodType): z.core.$ZodType {
 
 const keysOf = (schema: z.core.$ZodType | undefined): readonly string[] => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []);
 
-const list = (known: readonly string[]): string => (known.length === 0 ? '' : `; use one of ${known.join(', ')}`);
+const suggestKeys = (known: readonly string[]): string => (known.length === 0 ? '' : `; use one of ${known.join(', ')}`);
 
 const kindOf = (value: unknown): string => (value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);
 
-const WORDS: Readonly<Record<string, string>> = {
+const TYPE_NAMES: Readonly<Record<string, string>> = {
   object: 'a map (key: value)',
   record: 'a map (key: value)',
   array: 'a list',
@@ -133,4 +133,4 @@ const WORDS: Readonly<Record<string, string>> = {
   null: 'empty',
 };
 
-const article = (kind: string): string => WORDS[kind] ?? kind;
+const describeType = (kind: string): string => TYPE_NAMES[kind] ?? kind;

@@ -4,7 +4,7 @@ import { type AccessRule, accessRule, type Caller, type EndpointClass, meetsAcce
 
 type Row = readonly [topic: string, id: string, caller: Caller, endpoint: EndpointClass, scope?: 'api' | 'mcp' | 'both'];
 
-/* Which recorded answer of a released node shows which rule. */
+/* The recorded response of a released node that confirms each rule. */
 const RECORDED: readonly Row[] = [
   ['auth', 'health-no-token', 'nobody', 'global'],
   ['auth', 'version-no-token', 'nobody', 'global'],
@@ -35,7 +35,7 @@ const RECORDED: readonly Row[] = [
   ['auth', 'mcp-user-tools-scope-api', 'user', 'own-mcp', 'api'],
 ];
 
-/* Answers of the same node that must not be taken for what the rule says. */
+/* Responses of the same node that must not match the rule. */
 const NOT: readonly Row[] = [
   ['auth', 'health-user-inactive', 'user', 'global', 'both'],
   ['auth', 'user-path-inactive', 'user', 'own', 'both'],
@@ -53,7 +53,7 @@ function rule([, , caller, endpoint, scope]: Row): AccessRule {
   return found;
 }
 
-describe('who is let in where', () => {
+describe('access rules', () => {
   it.each(RECORDED.map((row) => [`${row[0]}/${row[1]}`, row] as const))(
     '%s is as the contract says, and with a judged field changed it is not',
     (_, row) => {
@@ -68,7 +68,7 @@ describe('who is let in where', () => {
     },
   );
 
-  it.each(NOT.map((row) => [`${row[0]}/${row[1]}`, row] as const))('%s is not', (_, row) => {
+  it.each(NOT.map((row) => [`${row[0]}/${row[1]}`, row] as const))('%s does not match the rule', (_, row) => {
     expect(meetsAccess(rule(row), viewOf(recorded(row[0], row[1])))).toBe(false);
   });
 
@@ -80,7 +80,7 @@ describe('who is let in where', () => {
   });
 });
 
-describe('an answer that shows that somebody was let in', () => {
+describe('a response that shows that access was granted', () => {
   it.each([
     ['auth-off', 'health-no-token', 'global'],
     ['chat-validation', 'empty-object', 'global-chat'],

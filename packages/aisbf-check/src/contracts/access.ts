@@ -5,17 +5,20 @@ import { refusalOf } from './refusals.js';
 import type { ResponseView } from './response-view.js';
 import { errorDetailSchema, healthSchema, validationErrorSchema, versionSchema } from './schemas.js';
 
-/** Who calls: without a token, with a made-up one, with a global one, or with a user's. */
+/** The kind of caller: `nobody` sends no token, `stranger` an unknown token, `global` a global token, and `user` a user's token. */
 export type Caller = 'nobody' | 'stranger' | 'global' | 'user';
 
-/** Endpoints that are guarded alike. A user's own path and another's are two; for callers that are no user every such path is `user`. */
+/**
+ * A group of endpoints with the same access rules. For a user, `own` is the user's own path and `another` is another user's path. For all
+ * other callers, both are `user`.
+ */
 export type EndpointClass = 'global' | 'global-chat' | 'user' | 'user-chat' | 'own' | 'own-chat' | 'another' | 'another-chat' | 'own-mcp';
 
-/** What one kind of caller is answered at one class of endpoints. `refusal` absent: it is let in. */
+/** The response that one kind of caller gets from one class of endpoints. A rule without `refusal` grants access. */
 export interface AccessRule {
   readonly caller: Caller;
   readonly endpoint: EndpointClass;
-  /** Only for users whose token has that scope. */
+  /** Limits the rule to user tokens with this scope. */
   readonly scope?: 'api' | 'mcp';
   readonly status: number;
   readonly refusal?: Refusal;
@@ -23,14 +26,14 @@ export interface AccessRule {
   readonly citation: string;
 }
 
-type Told = Pick<AccessRule, 'status' | 'refusal'>;
+type ExpectedResponse = Pick<AccessRule, 'status' | 'refusal'>;
 
-const letIn = (status: number): Told => ({ status });
-const refused = (status: number, refusal: Refusal): Told => ({ status, refusal });
+const granted = (status: number): ExpectedResponse => ({ status });
+const refused = (status: number, refusal: Refusal): ExpectedResponse => ({ status, refusal });
 
 const rules = (
   caller: Caller,
-  told: Told,
+  expected: ExpectedResponse,
   citation: string,
   endpoints: readonly EndpointClass[],
   scope?: AccessRule['scope'],
@@ -39,13 +42,13 @@ const rules = (
     caller,
     endpoint,
     ...omitUndefined({ scope }),
-    ...told,
+    ...expected,
     citation: `docs/internals/aisbf ${citation}`,
   }));
 
 /**
- * Who is let in where. A chat is asked for with an empty body: whoever is let in is told what it lacks (422) before anything is executed,
- * so that nothing is spent and no provider is reached.
+ * The access rules of released AISBF nodes. Chats are tested with an empty body, so an authorised caller gets a validation error (422)
+ * before anything runs. That costs nothing and reaches no provider.
  */
 export const releasedAccess: readonly AccessRule[] = [
   ...rules('nobody', refused(401, 'missing-authorization'), '1.2, 12.C; auth/health-no-token, chat-no-token, user-path-no-token', [
@@ -60,8 +63,8 @@ export const releasedAccess: readonly AccessRule[] = [
     'user',
     'user-chat',
   ]),
-  ...rules('global', letIn(200), '1.3; auth/health-global, version', ['global']),
-  ...rules('global', letIn(422), '1.6 (validation); chat-validation/empty-object', ['global-chat']),
+  ...rules('global', granted(200), '1.3; auth/health-global, version', ['global']),
+  ...rules('global', granted(422), '1.6 (validation); chat-validation/empty-object', ['global-chat']),
   ...rules('global', refused(403, 'global-token-on-user-path'), '1.6, 12.C; auth/user-path-global, user-chat-global-token', [
     'user',
     'user-chat',
@@ -74,8 +77,8 @@ export const releasedAccess: readonly AccessRule[] = [
     'another',
     'another-chat',
   ]),
-  ...rules('user', letIn(400), '1.4; auth/user-path-own, user-path-scope-api', ['own']),
-  ...rules('user', letIn(422), '1.6 (validation); chat-validation/user-path-no-messages', ['own-chat']),
+  ...rules('user', granted(400), '1.4; auth/user-path-own, user-path-scope-api', ['own']),
+  ...rules('user', granted(422), '1.6 (validation); chat-validation/user-path-no-messages', ['own-chat']),
   ...rules(
     'user',
     refused(403, 'scope-lacks-api'),
@@ -86,19 +89,19 @@ export const releasedAccess: readonly AccessRule[] = [
   ...rules('user', refused(403, 'scope-lacks-mcp'), '2 (scopes), 12.C; auth/mcp-user-tools-scope-api', ['own-mcp'], 'api'),
 ];
 
-/** What a caller is answered there; undefined where nothing was measured. A rule for the token's scope goes before the general one. */
+/** Returns the rule for a caller and an endpoint class, or undefined if none was measured. A rule for the token's scope wins over the general one. */
 export function accessRule(
-  all: readonly AccessRule[],
+  accessRules: readonly AccessRule[],
   caller: Caller,
   endpoint: EndpointClass,
   scope?: 'api' | 'mcp' | 'both',
 ): AccessRule | undefined {
-  const fitting = all.filter((rule) => rule.caller === caller && rule.endpoint === endpoint);
-  return fitting.find((rule) => rule.scope !== undefined && rule.scope === scope) ?? fitting.find((rule) => rule.scope === undefined);
+  const matching = accessRules.filter((rule) => rule.caller === caller && rule.endpoint === endpoint);
+  return matching.find((rule) => rule.scope !== undefined && rule.scope === scope) ?? matching.find((rule) => rule.scope === undefined);
 }
 
-/** Whether an answer is one that only a caller who was let in gets: the status, in a node's own words. */
-function isInside(response: ResponseView, status: number, endpoint: EndpointClass): boolean {
+/** Whether only an authorised caller gets this response: it has the expected status, and a body in the format of a node. */
+function isAuthorisedResponse(response: ResponseView, status: number, endpoint: EndpointClass): boolean {
   if (response.status !== status || refusalOf(response) !== undefined) return false;
   if (status === 422) return validationErrorSchema.safeParse(response.json).success;
   if (status === 400) return errorDetailSchema.safeParse(response.json).success;
@@ -106,14 +109,14 @@ function isInside(response: ResponseView, status: number, endpoint: EndpointClas
   return typeof response.json === 'object' && response.json !== null && Object.keys(response.json).length > 0;
 }
 
-/** Whether an answer is exactly what the rule says. */
+/** Whether a response is exactly what the rule expects. */
 export function meetsAccess(rule: AccessRule, response: ResponseView): boolean {
-  if (rule.refusal === undefined) return isInside(response, rule.status, rule.endpoint);
+  if (rule.refusal === undefined) return isAuthorisedResponse(response, rule.status, rule.endpoint);
   return response.status === rule.status && refusalOf(response) === rule.refusal;
 }
 
-/** What a caller who is let in is answered at that class. */
-const INSIDE: Readonly<Record<EndpointClass, number>> = {
+/** The status that an authorised caller gets from each endpoint class. */
+const AUTHORISED_STATUS: Readonly<Record<EndpointClass, number>> = {
   global: 200,
   'global-chat': 422,
   user: 400,
@@ -125,5 +128,6 @@ const INSIDE: Readonly<Record<EndpointClass, number>> = {
   'own-mcp': 200,
 };
 
-/** Whether the answer shows that the caller was let in, whoever it was. */
-export const showsLetIn = (endpoint: EndpointClass, response: ResponseView): boolean => isInside(response, INSIDE[endpoint], endpoint);
+/** Whether the response shows that the caller was granted access. */
+export const showsLetIn = (endpoint: EndpointClass, response: ResponseView): boolean =>
+  isAuthorisedResponse(response, AUTHORISED_STATUS[endpoint], endpoint);

@@ -7,30 +7,30 @@ import { isMadeByGateway } from './node-grammar.js';
 import { wordsIn } from './response-words.js';
 import { STORE_ERROR } from './store-errors.js';
 
-/** Who made a response. */
+/** The component that produced a response. The diagnosis uses it to attribute an error to the right component. */
 export type Author =
   | 'node'
-  /* or an edge in front of it */
+  /* The balancer, or an edge proxy in front of it. */
   | 'balancer'
-  /* something at a node's own address that is no node: a sidecar, a firewall's page */
+  /* Something other than a node at a node's address, such as a sidecar or a firewall. */
   | 'proxy'
-  /* through a node */
+  /* A provider, whose response a node passed on. */
   | 'provider'
-  /* MySQL or Redis, itself or through a node */
+  /* MySQL or Redis, directly or through a node. */
   | 'store'
-  /* our own client: no response came */
+  /* Our own client, because no response arrived. */
   | 'driver'
   | 'unknown';
 
-/** Pages of the dashboard are HTML, whoever makes them, and a response to HEAD has no words. */
+/** Whether the response to this request reveals its author. Dashboard pages are HTML like a gateway's error pages, and HEAD returns no body. */
 export const showsAuthor = (request: ProbeRequest): boolean =>
   request.kind === 'http' && request.method !== 'HEAD' && !request.path.startsWith('/dashboard');
 
 export const isFromGateway = (request: ProbeRequest, http: HttpResponse): boolean =>
   showsAuthor(request) && isMadeByGateway(responseView(http), http.headers['server']);
 
-/** What a node says only after it has called a provider. */
-const AFTER_A_CALL: ReadonlySet<ChatMeaning['code']> = new Set([
+/** A node returns these results only after it has called a provider. */
+const CODES_AFTER_PROVIDER_CALL: ReadonlySet<ChatMeaning['code']> = new Set([
   'completed',
   'all-providers-failed',
   'upstream-failed',
@@ -38,7 +38,7 @@ const AFTER_A_CALL: ReadonlySet<ChatMeaning['code']> = new Set([
   'upstream-rate-limited',
 ]);
 
-/** Python's words where the code for a provider meets a response of another shape. */
+/** The Python error that a node returns when a provider's response has an unexpected shape. */
 const UNEXPECTED_SHAPE = 'object has no attribute';
 
 export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author {
@@ -47,10 +47,10 @@ export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author 
   if (http.status >= 500 && STORE_ERROR.test(wordsIn(http))) return 'store';
   if (request.chat === undefined) return 'node';
   const { code, reachedProvider, detail } = meaningOf(responseView(http));
-  return reachedProvider && (AFTER_A_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE)) ? 'provider' : 'node';
+  return reachedProvider && (CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE)) ? 'provider' : 'node';
 }
 
-/** Failures in which a store said nothing, unless there is an error number. */
+/** In these failures the store did not reply, unless the outcome has an error number. */
 const WITHOUT_A_REPLY: ReadonlySet<ErrorClass> = new Set(['store-refused', 'store-timeout', 'store-tls']);
 
 export function authorOfFailure(outcome: Extract<Outcome, { kind: 'unanswered' }>): Author {

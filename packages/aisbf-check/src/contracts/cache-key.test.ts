@@ -20,7 +20,7 @@ describe('the key that a real node wrote', () => {
     expect(key).toBe(`endpoint:http://127.0.0.1:19002|model:m1|msgs:${digest}|temp:${printed}`);
   });
 
-  it('with several messages, letters beyond ASCII and max_tokens', () => {
+  it('with several messages, non-ASCII letters and max_tokens', () => {
     const messages = [{ role: 'system', content: 'kurz' }, ...said('Grüße, 世界')];
     expect(cacheKey({ ...at, messages, maxTokens: 7 })).toBe(
       'endpoint:http://127.0.0.1:19002|model:m1|msgs:68816964841cb880|temp:1.0|max_tokens:7',

@@ -1,62 +1,64 @@
 import type { Identity } from '../cluster-file/cluster.js';
 import type { ChatTarget, ModelRef } from './contract.js';
 
-/** Where a node takes chats of a global token, and of a user's. Measured on 0.99.87; docs/internals/aisbf 1.5. */
+/** The chat paths for a global token and for a user's token. Measured on 0.99.87; docs/internals/aisbf 1.5. */
 const GLOBAL_CHAT = '/api/v1/chat/completions';
 const userChat = (username: string): string => `/api/u/${encodeURIComponent(username)}/chat/completions`;
 
-/** Where chats go: a user's below that path, everybody else's on the global one. */
+/** Returns the chat path of a user, or the global chat path if there is no user. */
 export const chatPath = (username?: string): string => (username === undefined ? GLOBAL_CHAT : userChat(username));
 
-/** A user's path of the other scope, MCP. Measured on 0.99.87; docs/internals/aisbf 1.3, 12.C. */
+/** Returns a path of a user that needs a token with the MCP scope. Measured on 0.99.87; docs/internals/aisbf 1.3, 12.C. */
 export const mcpPath = (username: string): string => `/mcp/u/${encodeURIComponent(username)}/tools`;
 
-const isUsers = (model: ModelRef): boolean => model.kind.startsWith('user-');
+const isUserDefined = (model: ModelRef): boolean => model.kind.startsWith('user-');
 
 /**
- * Where `identity` sends a chat for `model`. Global tokens go to /api/v1 and know no user's things; users go below their own path, where
- * only the role admin reaches what is global.
- * @param separator between kind and id on the wire; a provider and its model are always parted by a slash
+ * Returns the path and model name with which `identity` chats with `model`, or undefined if it cannot. Global tokens use /api/v1 and cannot
+ * reach user-defined models. Users use their own path, where only administrators reach global models.
+ * @param separator goes between the kind and the id of a model; a provider and its model are always separated by a slash
  */
 export function chatTarget(model: ModelRef, identity: Identity, separator: '/' | ':'): ChatTarget | undefined {
-  const wire = model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}${separator}${model.id}`;
-  if (identity.kind === 'global') return isUsers(model) ? undefined : { path: GLOBAL_CHAT, model: wire };
+  const modelName = model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}${separator}${model.id}`;
+  if (identity.kind === 'global') return isUserDefined(model) ? undefined : { path: GLOBAL_CHAT, model: modelName };
   if (identity.username === undefined) return undefined;
-  if (!isUsers(model) && identity.role !== 'admin') return undefined;
-  return { path: userChat(identity.username), model: wire };
+  if (!isUserDefined(model) && identity.role !== 'admin') return undefined;
+  return { path: userChat(identity.username), model: modelName };
 }
 
-const OWN_KINDS = { rotation: 'user-rotation', autoselect: 'user-autoselect' } as const;
+const USER_DEFINED_KINDS = { rotation: 'user-rotation', autoselect: 'user-autoselect' } as const;
 
-/** The user's own thing of the same id, where there is such a kind. */
-function ownOf(model: ModelRef): ModelRef | undefined {
-  return model.kind === 'rotation' || model.kind === 'autoselect' ? { kind: OWN_KINDS[model.kind], id: model.id } : undefined;
+/** Returns the user-defined rotation or autoselect with the same id as a global one. */
+function asUserDefined(model: ModelRef): ModelRef | undefined {
+  return model.kind === 'rotation' || model.kind === 'autoselect' ? { kind: USER_DEFINED_KINDS[model.kind], id: model.id } : undefined;
 }
 
 /**
- * The ways of {@link chatTarget}, and for users those that depend on what only the node's database knows: whether the user is an
- * administrator, who reaches what is global, and whether the id is one of the user's own.
- * @param fails whether the release is known to return 500 for that kind; such a way is tried only if the route names it
+ * Returns every chat target through which `identity` may reach `model`, the most likely first. A user can have two, because only the node's
+ * database knows whether the user is an administrator, and whether the id names one of the user's own routes.
+ * @param isBroken whether the release returns 500 for this kind of model; such a target is tried only if the route names it explicitly
  */
 export function chatWays(
   model: ModelRef,
   identity: Identity,
   separator: '/' | ':',
-  fails: (model: ModelRef) => boolean,
+  isBroken: (model: ModelRef) => boolean,
 ): readonly ChatTarget[] {
-  if (identity.kind === 'global' || identity.username === undefined || isUsers(model)) {
-    const only = chatTarget(model, identity, separator);
-    return only === undefined ? [] : [only];
+  if (identity.kind === 'global' || identity.username === undefined || isUserDefined(model)) {
+    const target = chatTarget(model, identity, separator);
+    return target === undefined ? [] : [target];
   }
-  const own = ownOf(model);
-  const likeliest = identity.role === 'user' ? [own, model] : [model, own];
+  const userDefined = asUserDefined(model);
+  const candidates = identity.role === 'user' ? [userDefined, model] : [model, userDefined];
   const administrator: Identity = { ...identity, role: 'admin' };
-  return likeliest.flatMap((one) => (one === undefined || fails(one) ? [] : (chatTarget(one, administrator, separator) ?? [])));
+  return candidates.flatMap((candidate) =>
+    candidate === undefined || isBroken(candidate) ? [] : (chatTarget(candidate, administrator, separator) ?? []),
+  );
 }
 
 /**
- * A request that shows whether a user is let in below the own path: that word is no listing, so the answer is 400 with
- * `Invalid config type`, nothing is read and nothing frozen, and broken tiers exempt it as its path ends in /models.
+ * Returns a request that tests a user's access without side effects. `none` is not a listing, so an authorised user gets 400 `Invalid config
+ * type`, and the node neither reads nor caches the user's configuration. The path ends in /models, which bypasses the broken tier check.
  * Measured on 0.99.87; docs/internals/aisbf 1.4, 12.B 2.
  */
 export const userProbe = (username: string): { readonly path: string; readonly accepted: number } => ({

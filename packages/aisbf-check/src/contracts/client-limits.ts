@@ -3,30 +3,30 @@ import { responseView } from './http-response.js';
 import { isMadeByGateway } from './node-grammar.js';
 import { clientRateLimitSchema } from './schemas.js';
 
-/** A response that says: this client sends too much. The request reached no route and no provider. */
+/** A response that rate-limits this client. The request reached no route and no provider. */
 export interface LimitResponse {
   readonly status: number;
   /** A node counts by token, a gateway mostly by address. */
   readonly by: 'node' | 'gateway';
-  /** False where a gateway without a healthy upstream may say the same. */
+  /** False if a gateway without a healthy upstream could return the same response. */
   readonly isCertain: boolean;
   readonly retryAfterMs: number | undefined;
 }
 
-/** A limit that refuses one of a client's first requests refuses a single application, too. */
+/** A rate limit that allows a smaller burst of requests than this would also reject a single ordinary application. */
 export const MIN_BURST = 15;
 
 /** The page that nginx returns with 503 for `limit_req` and `limit_conn` (ngx_http_limit_conn_module). A failed upstream gives 502 or 504 there. */
 const NGINX_PAGE = /<hr><center>(nginx|openresty|angie)/i;
 
-/** Seconds, or a date on the server's clock. */
+/** `Retry-After` holds either seconds or a date on the server's clock. */
 function retryAfterMs({ headers }: HttpResponse): number | undefined {
   const { 'retry-after': value = '', date = '' } = headers;
   const ms = /^\d+(\.\d+)?$/.test(value) ? 1000 * Number(value) : Date.parse(value) - Date.parse(date);
   return Number.isNaN(ms) ? undefined : Math.max(0, ms);
 }
 
-/** Undefined for every other response, also for the 429 of a provider, a rotation or a tier. */
+/** Recognises a client rate limit. Returns undefined for every other response, including the 429 of a provider, a rotation or a tier. */
 export function limitIn(http: HttpResponse): LimitResponse | undefined {
   const { status, headers, body } = http;
   if (status !== 429 && status !== 503) return undefined;

@@ -67,7 +67,7 @@ function firstTokenMs(events: readonly unknown[], { arrivalsMs = [] }: HttpRespo
   return arrivalsMs[first] ?? arrivalsMs.at(-1);
 }
 
-/** Reads a completion, whether it came whole or as a stream. */
+/** Reads the details of a completion, streamed or not. */
 export function completionDetails(http: HttpResponse): CompletionDetails {
   const view = responseView(http);
   const isStream = view.contentType.startsWith('text/event-stream');

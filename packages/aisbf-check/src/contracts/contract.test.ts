@@ -14,7 +14,7 @@ const rotation: ModelRef = { kind: 'rotation', id: 'r' };
 const direct: ModelRef = { kind: 'provider', id: 'p', model: 'a/b' };
 const own: ModelRef = { kind: 'user-provider', id: 'mine' };
 
-describe('where a chat goes', () => {
+describe('the target of a chat', () => {
   const released = contractFor('aisbf-0.99', '0.99.87');
   const playbook = contractFor('playbook');
 
@@ -40,12 +40,12 @@ describe('where a chat goes', () => {
     expect(released.serves(model, identity)).toBe(false);
   });
 
-  it('is written with a colon in the playbook, but for a provider and its model', () => {
+  it('uses a colon in the playbook, except between a provider and its model', () => {
     expect(playbook.chatTarget({ kind: 'autoselect', id: 'c' }, ops)).toEqual({ path: '/api/v1/chat/completions', model: 'autoselect:c' });
     expect(playbook.chatTarget(direct, ops)?.model).toBe('p/a/b');
   });
 
-  it.each(['user-rotation', 'user-autoselect'] as const)('%s works as designed, not as shipped', (kind) => {
+  it.each(['user-rotation', 'user-autoselect'] as const)('%s works as designed, but not on released nodes', (kind) => {
     expect(released.serves({ kind, id: 'x' }, alice)).toBe(false);
     expect(contractFor('aisbf-0.99', 'as-designed').serves({ kind, id: 'x' }, alice)).toBe(true);
     expect(playbook.serves({ kind, id: 'x' }, alice)).toBe(true);
@@ -61,7 +61,7 @@ describe('the playbook', () => {
     expect(playbook.endpoints[playbook.tokenProbe].auth).toBe('global');
   });
 
-  it('asks the database what the playbook prints', () => {
+  it('uses the SQL queries of the playbook', () => {
     expect(playbook.inventoryQueries.map(({ sql }) => sql)).toEqual([
       'SELECT id, username, tier FROM users',
       'SELECT name, type, enabled FROM providers',
@@ -81,11 +81,11 @@ describe('the released contract', () => {
     expect(Object.keys(released.requiredColumns)).not.toContain('providers');
   });
 
-  it('reads no configuration, as it holds keys', () => {
+  it('reads no configuration, because it contains keys', () => {
     for (const { sql } of released.inventoryQueries) expect(sql).not.toMatch(/config|token\b(?!s)|password/i);
   });
 
-  it('streams to no provider that a stream harms', () => {
+  it('sends no stream to a provider that it would put into cooldown', () => {
     for (const type of ['kilo', 'google', 'openai', 'coderai']) expect(released.streamable(type)).toBe(true);
     // A provider of unknown type may be an Ollama provider.
     for (const type of ['ollama', '']) expect(released.streamable(type)).toBe(false);
@@ -101,14 +101,14 @@ describe('quirks', () => {
     expect(quirksOf('0.99.92').has('upstream-429-is-500')).toBe(false);
   });
 
-  it('of a release in between are those of the one before; older and newer ones have a neighbour too', () => {
+  it('of an unknown release are those of the closest older one, or of the oldest', () => {
     expect(quirksOf('0.99.90')).toEqual(quirksOf('0.99.87'));
     expect(quirksOf('0.99.50')).toEqual(quirksOf('0.99.82'));
     expect(quirksOf('0.99.120')).toEqual(quirksOf('0.99.92'));
     expect(quirksOf('as-designed').size).toBe(0);
   });
 
-  it('are found again from a record, also from one without a release', () => {
+  it('are restored from a record, even from one without a release', () => {
     expect(contractOf('aisbf-0.99', '0.99.92').quirks).toEqual(quirksOf('0.99.92'));
     expect(contractOf('aisbf-0.99', '').release).toBe('0.99.87');
     expect(contractOf('playbook', 'as-designed')).toMatchObject({ id: 'playbook', release: 'as-designed' });

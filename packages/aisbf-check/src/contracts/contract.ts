@@ -7,12 +7,12 @@ import type { StreamDefect } from './event-stream.js';
 import type { OwnQuirk, QuirkId } from './quirks.js';
 import type { ResponseView } from './response-view.js';
 
-/** A model as a person writes it in a cluster file, taken apart. */
+/** A parsed model name of a cluster file, such as `rotation/quick` or `PROVIDER/MODEL`. */
 export type ModelRef =
   | { readonly kind: 'rotation' | 'autoselect' | 'user-provider' | 'user-rotation' | 'user-autoselect'; readonly id: string }
   | { readonly kind: 'provider'; readonly id: string; readonly model: string };
 
-/** Where a chat goes and what it names there. */
+/** The path and model name of a chat request. */
 export interface ChatTarget {
   readonly path: string;
   /** The `model` field of the body. */
@@ -21,7 +21,7 @@ export interface ChatTarget {
 
 export type { ResponseView } from './response-view.js';
 
-/** What a chat's answer means. `reachedProvider` is true where an upstream may have been asked (harm is then possible). */
+/** The interpretation of the response to a chat. */
 export interface ChatMeaning {
   readonly code:
     | 'completed'
@@ -40,20 +40,21 @@ export interface ChatMeaning {
     | 'internal-error'
     | 'gateway-error'
     | 'garbage';
+  /** True if a provider may have been called, so that the chat may count towards its cooldown. */
   readonly reachedProvider: boolean;
   readonly detail: string;
   readonly refusal?: Refusal;
   /** The completion is well-formed but has no text, no tool call and no reason for that. The node counts it as a success. */
   readonly isEmpty?: true;
-  /** A rotation's first choice failed and another member answered, as far as the answer says so. */
+  /** The response says that a rotation's first choice failed and another member responded. */
   readonly failedOver?: true;
-  /** The provider that served, as far as the answer tells. */
+  /** The provider that served the chat, if the response names it. */
   readonly servedBy?: string;
-  /** Of a rotation that nobody completed: its members, as the response lists them, after attempts. */
+  /** The members of a rotation that failed after trying them, as the response lists them. */
   readonly failedProviders?: readonly string[];
-  /** The same, where no member was tried: all were in cooldown. */
+  /** The members of a rotation that failed without trying any, because all were in cooldown. */
   readonly skippedProviders?: readonly string[];
-  /** What the node says of the last attempt. */
+  /** The error of the rotation's last attempt. */
   readonly lastError?: string;
   readonly completionId?: string;
   readonly text?: string;
@@ -75,9 +76,9 @@ export interface Endpoint {
   readonly id: EndpointId;
   readonly method: 'GET';
   readonly path: string;
-  /** Who may ask: anybody, a global token only. */
+  /** `open` needs no token, and `global` needs a global token. */
   readonly auth: 'open' | 'global';
-  /** True: a node uses its Redis before it responds, and waits for one that is gone. */
+  /** True if the node uses Redis for this endpoint, and hangs while Redis is down. */
   readonly needsCache?: true;
   readonly schema: z.ZodType;
   /** Where the fact was measured. */
@@ -108,54 +109,55 @@ export interface Member {
   readonly weight?: number;
 }
 
-/** What a node promises. Data and pure functions; it never touches the world. */
+/** The expected behaviour of an AISBF node of one release. It consists of data and pure functions, and does no I/O. */
 export interface Contract {
   readonly id: 'aisbf-0.99' | 'playbook';
   readonly release: string;
+  /** The known deviations of this release from the intended behaviour. */
   readonly quirks: ReadonlySet<QuirkId | OwnQuirk>;
   readonly endpoints: Readonly<Record<EndpointId, Endpoint>>;
-  /** The endpoint whose refusal tells whether a node knows a token: `/health`, or `/version` where health is open. */
+  /** The endpoint that tests whether a node knows a token: `/health`, or `/version` if `/health` needs no token. */
   readonly tokenProbe: EndpointId;
-  /** A GET below a user's own path that needs the API scope, reads nothing of the user and freezes nothing; `accepted` is its status then. */
+  /** Returns a GET on a user's path that needs the API scope and has no side effects. An authorised user gets the status `accepted`. */
   userProbe(username: string): { readonly path: string; readonly accepted: number };
-  /** Who is let in where, and in which words the others are refused. */
+  /** Which callers may use which endpoints, and how the others are rejected. */
   readonly access: readonly AccessRule[];
   readonly dashboard: DashboardSurface;
-  /** Where chats go: a user's below that path, everybody else's on the global one. */
+  /** Returns the chat path of a user, or the global chat path if there is no user. */
   chatPath(username?: string): string;
-  /** A user's path of the other scope, MCP. */
+  /** Returns a path of a user that needs a token with the MCP scope. */
   mcpPath(username: string): string;
   parseModel(text: string): ModelRef | undefined;
-  /** Where `identity` sends a chat for `model`; undefined where the grammar has no way (say, a user rotation for a global token). */
+  /** Returns how `identity` chats with `model`, or undefined if it cannot, as with a user's rotation and a global token. */
   chatTarget(model: ModelRef, identity: Identity): ChatTarget | undefined;
   /**
-   * Every way in which `identity` may reach `model`, the likeliest first: which of them a node takes depends on rows of its database (the
-   * user's role, rotations of the user's own), so they are tried. Empty: the grammar has none.
+   * Returns every chat target through which `identity` may reach `model`, the most likely first. They must be tried in turn, because the
+   * right one depends on the node's database: the user's role and the user's own rotations.
    */
   chatWays(model: ModelRef, identity: Identity): readonly ChatTarget[];
-  /** Whether this release is known to answer that kind of route (user rotations answer 500 as shipped). */
+  /** Whether this release can serve that kind of route. For example, released nodes return 500 for user rotations. */
   serves(model: ModelRef, identity: Identity): boolean;
   readonly chatSchema: z.ZodType;
   readonly schemas: Readonly<Record<string, z.ZodType>>;
   refusalOf(response: ResponseView): Refusal | undefined;
-  /** `asked` sharpens one case: a bare 500 to a direct chat came before any upstream was asked. */
+  /** Interprets the response to a chat. `sent` matters in one case: a plain 500 to a direct chat means that no provider was called. */
   meaningOf(response: ResponseView, sent?: 'direct' | 'rotation' | 'autoselect'): ChatMeaning;
   cacheKey(parts: CacheKeyParts): string;
   readonly defaultCachePrefix: string;
   readonly defaultResponsePrefix: string;
   readonly inventoryQueries: readonly InventoryQuery[];
-  /** A table that every AISBF schema has; nodes that start look for it in every schema that their account may see. */
+  /** A table that every AISBF schema has. A starting node looks for it in every schema that its account can see. */
   readonly markTable: string;
-  /** Columns that the shared database must have, by table: the migration level's fingerprint. */
+  /** The columns that a fully migrated database has, by table. */
   readonly requiredColumns: Readonly<Record<string, readonly string[]>>;
-  /** Projections of `GET /api/rotations`, `/api/autoselect`, `/api/v1/providers`. */
+  /** Returns the members of each rotation, from the body of `GET /api/rotations`. */
   rotationsOf(json: unknown): ReadonlyMap<string, readonly Member[]>;
-  /** Rotation ids an autoselect chooses among, and the provider of its selection model. */
+  /** Returns the rotations of each autoselect and the model that selects among them, from the body of `GET /api/autoselect`. */
   autoselectsOf(json: unknown): ReadonlyMap<string, { readonly rotations: readonly string[]; readonly selector?: Member }>;
   providersOf(json: unknown): ReadonlyMap<string, { readonly endpoint: string; readonly type: string }>;
   modelIdsOf(json: unknown): readonly string[];
-  /** Whether a provider of that type may be streamed to without harm. */
+  /** Whether a stream can be sent to a provider of this type without putting it into cooldown. */
   streamable(providerType: string): boolean;
-  /** What a stream of a provider of that type lacks, or has out of order; empty where it is whole for this release. */
+  /** Returns the defects of a stream from a provider of this type, apart from those that are normal for this release. */
   streamDefects(body: string, providerType: string): readonly StreamDefect[];
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { jsonView } from '../../testing/contracts/recordings.js';
 import { hasForgotten, loginMeaning, saveMeaning, sessionMeaning } from './dashboard.js';
 
-/* As a released 0.99.87 answered: addresses are built from the node's own socket. */
+/* These responses come from release 0.99.87, which builds its redirects from its own socket address. */
 const NODE = 'http://127.0.0.1:43403';
 const moved = (location: string) => [{ status: 303, contentType: '', body: '' }, location] as const;
 const stats = { enabled: true, hits: 0, misses: 0, hit_rate: 0, total_requests: 0, backend: 'redis' };
@@ -18,18 +18,18 @@ describe('a login', () => {
     expect(loginMeaning(...moved(location))).toBe(meaning);
   });
 
-  it('is none with another status, or without an address', () => {
+  it('is inconclusive with another status, or without a Location header', () => {
     expect(loginMeaning({ status: 200 }, `${NODE}/dashboard`)).toBe('unknown');
     expect(loginMeaning({ status: 303 }, undefined)).toBe('unknown');
   });
 });
 
 describe('a session', () => {
-  it('is honoured where the statistics are given', () => {
+  it('is accepted if the statistics are returned', () => {
     expect(sessionMeaning(jsonView(200, stats), undefined)).toBe('honoured');
   });
 
-  it('is refused where it is sent back to the login', () => {
+  it('is rejected if the response redirects to the login', () => {
     expect(sessionMeaning(...moved(`${NODE}/dashboard/login`))).toBe('refused');
   });
 
@@ -44,7 +44,7 @@ describe('a session', () => {
 
 const json = (status: number, body: unknown) => ({ status, contentType: 'application/json', body: JSON.stringify(body), json: body });
 
-describe('what is said to a save, and to a reload', () => {
+describe('the responses to a save and to a reload', () => {
   it.each([
     [json(200, { success: true }), 'done'],
     [json(200, { success: false, error: 'no' }), 'refused'],
@@ -62,7 +62,7 @@ describe('what is said to a save, and to a reload', () => {
     [json(500, { error: 'database is locked' }), false],
     [json(401, { error: 'Not authenticated' }), false],
     [{ status: 500, contentType: 'text/plain', body: 'Internal Server Error' }, false],
-  ])('%j: the node forgot, %s', (response, forgot) => {
+  ])('%j shows a reload: %s', (response, forgot) => {
     expect(hasForgotten(response)).toBe(forgot);
   });
 });

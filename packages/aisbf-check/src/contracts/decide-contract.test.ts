@@ -6,20 +6,20 @@ const released = { root, version: '0.99.87', healthOpen: false, versionOpen: fal
 const playbook = { root, version: '3.1.0', healthOpen: true, versionOpen: false };
 const authOff = { root, healthOpen: true, versionOpen: true };
 
-describe('which contract `auto` stands for', () => {
-  it('is the release that most nodes name', () => {
+describe('the contract that `auto` selects', () => {
+  it('is the release that most nodes report', () => {
     const other = { ...released, version: '0.99.92' };
     expect(decideContract([released, other, released])).toMatchObject({ contract: 'aisbf-0.99', release: '0.99.87' });
     expect(decideContract([other, other, released])).toMatchObject({ contract: 'aisbf-0.99', release: '0.99.92' });
     expect(decideContract([released, other, released]).why).toBe('AISBF 0.99.87 on 2 of 3 nodes, 0.99.92 on 1 of 3 nodes');
   });
 
-  it('is the release also where its nodes lost their authentication', () => {
+  it('is the release even if authentication is disabled', () => {
     const open = { ...released, healthOpen: true, versionOpen: true };
     expect(decideContract([open, open, open])).toMatchObject({ contract: 'aisbf-0.99', release: '0.99.87' });
   });
 
-  it('is the release with an open health, where it names itself and guards everything else', () => {
+  it('is the release with an open /health if the nodes report it and protect everything else', () => {
     const open = { ...released, healthOpen: true };
     expect(decideContract([open, open, released])).toMatchObject({ contract: 'aisbf-0.99', release: '0.99.87', openHealth: true });
     expect(decideContract([open, released, released]).openHealth).toBeUndefined();
@@ -27,18 +27,18 @@ describe('which contract `auto` stands for', () => {
     expect(decideContract([off, off]).openHealth).toBeUndefined();
   });
 
-  it('is the playbook only where health is open while authentication is on, on most nodes', () => {
+  it('is the playbook only if most nodes have an open /health while authentication is enabled', () => {
     expect(decideContract([playbook, playbook, released]).contract).toBe('playbook');
     expect(decideContract([playbook, released, released]).contract).toBe('aisbf-0.99');
   });
 
-  it('is never the playbook by an open health alone', () => {
+  it('is never the playbook because of an open /health alone', () => {
     expect(decideContract([authOff, authOff]).contract).toBe('aisbf-0.99');
     expect(decideContract([{ healthOpen: true }, { healthOpen: true }]).contract).toBe('aisbf-0.99');
     expect(decideContract([authOff, authOff]).why).toContain('authentication is disabled');
   });
 
-  it('is the released software where nobody answers, and says that nothing was seen', () => {
+  it('is the default release if no node responds, and the reason says so', () => {
     expect(decideContract([{}, {}])).toMatchObject({
       contract: 'aisbf-0.99',
       release: '0.99.87',
@@ -47,7 +47,7 @@ describe('which contract `auto` stands for', () => {
     expect(decideContract([])).toMatchObject({ contract: 'aisbf-0.99' });
   });
 
-  it('does not hang on the order of the nodes', () => {
+  it('does not depend on the order of the nodes', () => {
     const other = { ...released, version: '0.99.92' };
     expect(decideContract([released, other]).release).toBe(decideContract([other, released]).release);
   });

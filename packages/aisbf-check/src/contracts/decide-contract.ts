@@ -4,90 +4,94 @@ import type { ContractId } from './registry.js';
 import { rootSchema } from './schemas.js';
 import { isBefore, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
-/** What one node showed; a field is left out where it could not be seen. */
+/** What one node revealed about its version and its authentication. Fields that could not be determined are absent. */
 export interface Sighting {
   readonly node?: string;
   /** The body of `GET /`, as JSON. */
   readonly root?: unknown;
-  /** What `GET /version` says, with a token. */
+  /** The version from `GET /version`, requested with a token. */
   readonly version?: string;
-  /** `GET /health` answered 200 without a token. */
+  /** `GET /health` returned 200 without a token. */
   readonly healthOpen?: boolean;
-  /** Something in front of the node responded to `GET /health`, and with a refusal. */
+  /** A gateway in front of the node rejected `GET /health`. */
   readonly healthClosed?: boolean;
-  /** `GET /version` answered 200 without a token: authentication is off there. */
+  /** `GET /version` returned 200 without a token, so authentication is disabled. */
   readonly versionOpen?: boolean;
 }
 
 export interface Decision {
   readonly contract: ContractId;
   readonly release: string;
-  /** Most nodes answer `/health` without a token, and `/version` not: authentication is on. */
+  /** Authentication is enabled, but `/health` cannot test a token on most nodes. */
   readonly openHealth?: true;
-  /** One sentence for a person: what was seen, and what it was taken for. */
+  /** Explains the decision to the user in one sentence. */
   readonly why: string;
 }
 
-/** Nodes that answer `/health` without a token and guard `/version`: something in front of them exempts it, or it is the playbook's way. */
-const guardedWithOpenHealth = (observed: readonly Sighting[]): number =>
+/** Counts the nodes on which `/version` needs a token and `/health` does not. Either a gateway exempts `/health`, or they follow the playbook. */
+const countOpenHealth = (observed: readonly Sighting[]): number =>
   observed.filter(({ healthOpen, versionOpen }) => healthOpen === true && versionOpen === false).length;
 
-const closed = (observed: readonly Sighting[]): number => observed.filter(({ healthClosed }) => healthClosed === true).length;
+const countBlockedHealth = (observed: readonly Sighting[]): number => observed.filter(({ healthClosed }) => healthClosed === true).length;
 
-/** Whether `/health` tells nothing of a token on most nodes, although authentication is on: others respond to it, with a page or a refusal. */
+/** Whether `/health` cannot test a token on most nodes although authentication is enabled, because a gateway serves or blocks it. */
 export const hasOthersHealth = (observed: readonly Sighting[]): boolean =>
-  (guardedWithOpenHealth(observed) + closed(observed)) * 2 > observed.length;
+  (countOpenHealth(observed) + countBlockedHealth(observed)) * 2 > observed.length;
 
 /**
- * Which contract `auto` stands for, by the majority of the nodes. A release that names itself decides. An open `/health` alone never
- * means playbook, as released nodes with authentication off (how they are shipped) have it too: `/version` must be closed besides.
+ * Detects the contract (the expected behaviour of the nodes) for `contract: auto`, by majority. It is either that of an AISBF release, or
+ * `playbook`, which is AISBF as its playbook describes it. A reported release decides first. `playbook` needs an open `/health` and a
+ * protected `/version`, because released nodes ship with authentication disabled and have an open `/health` too.
  */
 export function decideContract(observed: readonly Sighting[]): Decision {
-  const of = observed.length;
+  const total = observed.length;
   const versions = tally(observed.flatMap(({ version }) => (version === undefined ? [] : [version])));
-  const said =
+  const versionSummary =
     versions.length === 0
       ? 'AISBF version unknown'
-      : `AISBF ${versions.map(([version, nodes]) => `${version} on ${share(nodes, of)}`).join(', ')}`;
-  const health = guardedWithOpenHealth(observed);
-  // With an open `/health`, a number far from those of the releases is of other software.
-  const releases = versions.filter(([version]) => releaseOf(version) !== undefined && (health * 2 <= of || isBefore(version, '2.0.0')));
+      : `AISBF ${versions.map(([version, nodes]) => `${version} on ${formatNodeCount(nodes, total)}`).join(', ')}`;
+  const openHealthCount = countOpenHealth(observed);
+  // If most nodes have an open `/health`, a version from 2.0.0 on belongs to other software.
+  const releases = versions.filter(
+    ([version]) => releaseOf(version) !== undefined && (openHealthCount * 2 <= total || isBefore(version, '2.0.0')),
+  );
   const release = releaseOf(releases[0]?.[0] ?? '');
-  const released = sum(releases);
-  if (release !== undefined && released * 2 > sum(versions)) {
+  const releasedCount = sum(releases);
+  if (release !== undefined && releasedCount * 2 > sum(versions)) {
     const openHealth = hasOthersHealth(observed);
-    const newer = isBefore(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
-    const open = health * 2 > of ? `; /health needs no token on ${share(health, of)}` : '';
+    const newerNote = isBefore(NEWEST_RELEASE, release) ? `; judged as ${NEWEST_RELEASE}, the newest known release` : '';
+    const openHealthNote = openHealthCount * 2 > total ? `; /health needs no token on ${formatNodeCount(openHealthCount, total)}` : '';
     return {
       contract: 'aisbf-0.99',
       release,
-      why: `${said}${open}${newer}`,
+      why: `${versionSummary}${openHealthNote}${newerNote}`,
       ...(openHealth ? { openHealth } : {}),
     };
   }
 
-  if (health * 2 > of && of > 0) {
+  if (openHealthCount * 2 > total && total > 0) {
     return {
       contract: 'playbook',
       release: AS_DESIGNED,
-      why: `${said}; using the playbook contract, because /version needs a token and /health does not on ${share(health, of)}`,
+      why: `${versionSummary}; using the playbook contract, because /version needs a token and /health does not on ${formatNodeCount(openHealthCount, total)}`,
     };
   }
-  const roots = observed.filter(({ root }) => rootSchema.safeParse(root).success).length;
-  const off = observed.filter(({ healthOpen, versionOpen }) => healthOpen === true && versionOpen !== false).length;
-  const open = off > 0 ? `; authentication is disabled on ${share(off, of)}` : '';
-  const guarded = versions.length === 0 && roots > 0 && observed.some(({ versionOpen }) => versionOpen === false);
-  const missing = roots < of ? `; no AISBF root page on ${share(of - roots, of)}` : '';
+  const rootPageCount = observed.filter(({ root }) => rootSchema.safeParse(root).success).length;
+  const authDisabledCount = observed.filter(({ healthOpen, versionOpen }) => healthOpen === true && versionOpen !== false).length;
+  const authDisabledNote = authDisabledCount > 0 ? `; authentication is disabled on ${formatNodeCount(authDisabledCount, total)}` : '';
+  const lacksValidToken = versions.length === 0 && rootPageCount > 0 && observed.some(({ versionOpen }) => versionOpen === false);
+  const rootPageNote = rootPageCount < total ? `; no AISBF root page on ${formatNodeCount(total - rootPageCount, total)}` : '';
   return {
     contract: 'aisbf-0.99',
     release: DEFAULT_RELEASE,
-    why: `${said}${guarded ? ' without a valid global token' : ''}; assuming ${DEFAULT_RELEASE}${missing}${open}`,
+    why: `${versionSummary}${lacksValidToken ? ' without a valid global token' : ''}; assuming ${DEFAULT_RELEASE}${rootPageNote}${authDisabledNote}`,
   };
 }
 
-const share = (nodes: number, of: number): string => (of === 1 ? 'the only node' : `${nodes === of ? 'all' : `${nodes} of`} ${of} nodes`);
+const formatNodeCount = (nodes: number, total: number): string =>
+  total === 1 ? 'the only node' : `${nodes === total ? 'all' : `${nodes} of`} ${total} nodes`;
 
-/** Most frequent first; among equals in the order of their names, so that the order of nodes decides nothing. */
+/** Counts each value, the most frequent first. Ties are sorted by name, so that the order of the nodes does not matter. */
 function tally(values: readonly string[]): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);

@@ -10,13 +10,13 @@ const listing = (id: EndpointId, path: string, auth: Endpoint['auth'], schema: E
   citation: `docs/internals/aisbf ${citation}`,
 });
 
-/** Listings of models: with Redis gone they wait for it like chats (measured: 30 s and more). */
+/** Model listings need Redis. While it is down they hang like chats do (measured: 30 s and more). */
 const models = (id: EndpointId, path: string, auth: Endpoint['auth'], citation: string): Endpoint => ({
   ...listing(id, path, auth, modelsSchema, citation),
   needsCache: true,
 });
 
-/** What the released software serves. `/health` is behind a global token; the model listings below /api are public. */
+/** The read-only endpoints of released AISBF nodes. `/health` needs a global token, and the model listings below /api are public. */
 export const releasedEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   root: listing('root', '/', 'open', rootSchema, '1.3 (GET /), 1.2 (exempt from authentication)'),
   health: listing('health', '/health', 'global', healthSchema, '1.3 (GET /health), 12.C'),
@@ -29,7 +29,7 @@ export const releasedEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   autoselects: listing('autoselects', '/api/autoselect', 'global', autoselectsSchema, '1.4 (autoselect listings)'),
 };
 
-/** The playbook's nodes answer `/health` to anybody, so `/version` is what shows whether a token is known. */
+/** The endpoints as AISBF's playbook describes them. There `/health` needs no token, so `/version` must be used to test one. */
 export const playbookEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   ...releasedEndpoints,
   health: { ...releasedEndpoints.health, auth: 'open', citation: 'the playbook: /health is open' },

@@ -9,7 +9,8 @@ interface TextRule {
 }
 
 /**
- * Meanings of `{"detail": TEXT}`, first match counts. Measured on 0.99.87 and 0.99.92; docs/internals/aisbf 1.6 (error table),
+ * Classifies a node's error responses of the form `{"detail": TEXT}`. The first matching rule wins.
+ * Measured on 0.99.87 and 0.99.92; docs/internals/aisbf 1.6 (error table),
  * D4 (503), D5 (429), 8 (what counts as a provider's failure), 9 row 35 (tiktoken).
  */
 export const DETAIL_RULES: readonly TextRule[] = [
@@ -30,15 +31,15 @@ export const DETAIL_RULES: readonly TextRule[] = [
   },
   { statuses: [400], text: /^Model '.*' not found\. Available autoselect:/, code: 'route-unknown', reachedProvider: false },
   { statuses: [400], text: /^Model must be in format /, code: 'model-malformed', reachedProvider: false },
-  /* details of a 404 are lost as shipped; a chat path exists, so it is the provider that does not */
+  // Released nodes replace the detail of every 404. The chat path exists, so the provider must be what is missing.
   { statuses: [404], text: /^Not found$/i, code: 'provider-unknown', reachedProvider: false },
   { statuses: [502], text: /^All autoselect models failed$/, code: 'all-providers-failed', reachedProvider: true },
   { statuses: [508], text: /[Ll]oop detected|depth limit/, code: 'all-providers-failed', reachedProvider: true },
   { statuses: [500], text: /tiktoken|object has no attribute|is not defined/, code: 'internal-error', reachedProvider: true },
-  /* its stores, and its machine: no memory, no permission, no descriptors, no space, a read-only disk */
+  // The node's stores or its machine failed. The errno values are: no memory, no permission, no file descriptors, disk full, disk read-only.
   { statuses: [500], text: STORE_ERROR, code: 'internal-error', reachedProvider: true },
   { statuses: [500], text: /^\[Errno (12|13|23|24|28|30)\] /, code: 'internal-error', reachedProvider: true },
-  /* what its JSON readers say of an answer that is none */
+  // The node's JSON parsers return these errors if a provider's response is not JSON.
   {
     statuses: [500],
     text: /^No valid JSON objects found in response$|line \d+ column \d+ \(char \d+\)$/,

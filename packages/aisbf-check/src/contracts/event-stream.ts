@@ -3,11 +3,11 @@ import { parseJson } from '../model/json-text.js';
 import { chunkSchema } from './schemas.js';
 import { isUseful, textOf } from './useful-completion.js';
 
-/** A streamed completion, put together again. */
+/** A streamed completion, reassembled from its chunks. */
 export interface StreamView {
   /** The text of a `data: {"error": ...}` line: the stream failed although its status is 200. */
   readonly error?: string;
-  /** A line that is no chunk. */
+  /** The first line that is not a valid chunk. */
   readonly malformed?: string;
   /** A chunk gave a finish_reason, or `data: [DONE]` came. */
   readonly finished: boolean;
@@ -17,7 +17,7 @@ export interface StreamView {
   readonly terminated: boolean;
   /** A chunk came after the terminator, or text after the last chunk. Some providers repeat the finish reason, which is no defect. */
   readonly wentOn: boolean;
-  /** The ids of the chunks in their order, without immediate repeats and without a failover's banner. */
+  /** The ids of the chunks in order, without immediate repeats and without the banner, a chunk in which AISBF announces a failover. */
   readonly ids: readonly string[];
   /** A chunk had text, a tool call, or a stated reason for having neither. */
   readonly isUseful: boolean;
@@ -28,8 +28,8 @@ export interface StreamView {
   readonly totalTokens?: number;
 }
 
-const errorLine = z.looseObject({ error: z.union([z.string(), z.looseObject({ message: z.string() })]) });
-const banner = z.looseObject({ provider: z.string().min(1) });
+const errorLineSchema = z.looseObject({ error: z.union([z.string(), z.looseObject({ message: z.string() })]) });
+const bannerSchema = z.looseObject({ provider: z.string().min(1) });
 
 /** Reads the `data:` lines of a `text/event-stream` (docs/internals/aisbf 1.6, streaming). */
 export function readStream(body: string): StreamView {
@@ -47,44 +47,47 @@ export function readStream(body: string): StreamView {
     if (!line.startsWith('data:')) continue;
     const data = line.slice('data:'.length).trim();
     if (data === '') continue;
-    view = data === '[DONE]' ? { ...view, finished: true, terminated: true } : withLine(view, data);
+    view = data === '[DONE]' ? { ...view, finished: true, terminated: true } : applyDataLine(view, data);
   }
   return view;
 }
 
-function withLine(view: StreamView, data: string): StreamView {
-  const json = parse(data);
-  const error = errorLine.safeParse(json);
+function applyDataLine(view: StreamView, data: string): StreamView {
+  const json = tryParseJson(data);
+  const error = errorLineSchema.safeParse(json);
   if (error.success) {
-    const { error: said } = error.data;
-    return { ...view, error: view.error ?? (typeof said === 'string' ? said : said.message) };
+    const reported = error.data.error;
+    return { ...view, error: view.error ?? (typeof reported === 'string' ? reported : reported.message) };
   }
   const chunk = chunkSchema.safeParse(json);
   if (!chunk.success) return { ...view, malformed: view.malformed ?? data.slice(0, 200) };
-  const provider = banner.safeParse(json);
+  const provider = bannerSchema.safeParse(json);
   const choice = chunk.data.choices[0];
   const content = textOf(choice?.delta?.content);
   const id = chunk.data.id ?? '';
   const totalTokens = chunk.data.usage?.total_tokens;
-  const closes = (choice?.finish_reason ?? '') !== '';
+  const hasFinishReason = (choice?.finish_reason ?? '') !== '';
   const isBanner = id.startsWith('failover-');
   const isNewId = !isBanner && id !== '' && id !== view.ids.at(-1);
+  const continuesAfterFinish = view.closed && content !== '' && (isNewId || !hasFinishReason);
+  // The stream's id is the first one that does not belong to a banner.
+  const hasFinalId = view.id !== undefined && !view.id.startsWith('failover-');
   return {
     ...view,
-    closed: view.closed || closes,
-    wentOn: view.wentOn || view.terminated || (view.closed && content !== '' && (isNewId || !closes)),
+    closed: view.closed || hasFinishReason,
+    wentOn: view.wentOn || view.terminated || continuesAfterFinish,
     ids: isNewId ? [...view.ids, id] : view.ids,
     isUseful: view.isUseful || (!isBanner && isUseful(choice?.delta ?? {}, choice?.finish_reason, chunk.data.usage)),
     chunks: view.chunks + 1,
     text: view.text + content,
-    finished: view.finished || closes,
-    ...(id === '' || (view.id !== undefined && !view.id.startsWith('failover-')) ? {} : { id }),
+    finished: view.finished || hasFinishReason,
+    ...(id !== '' && !hasFinalId && { id }),
     ...(provider.success && { provider: provider.data.provider }),
     ...(typeof totalTokens === 'number' && { totalTokens }),
   };
 }
 
-/** What keeps a stream from being whole and in order. */
+/** The ways in which a stream can be incomplete or out of order. */
 export type StreamDefect = 'broken-line' | 'several-completions' | 'goes-on-after-its-end' | 'no-last-chunk' | 'no-terminator';
 
 /**
@@ -103,7 +106,7 @@ export function streamDefects(body: string, mayEndEarly: boolean): readonly Stre
   ];
 }
 
-function parse(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     const json: unknown = parseJson(text);
     return json;

@@ -4,14 +4,14 @@ import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { httpResponseOf } from './http-response.js';
 import { type ResponseReading, readResponse } from './reading.js';
 
-/** One request with its response: when, over which components, who made the response and what it says. */
+/** One request with its response, its timing and the components that it passed through. */
 export interface Exchange<Request extends ProbeRequest = HttpRequest> {
   readonly request: Request;
-  /** Undefined: no HTTP response came. */
+  /** It is undefined if no HTTP response arrived. */
   readonly http: HttpResponse | undefined;
-  /** Why the request failed without a result. */
+  /** The error class, if the request failed without a response. */
   readonly lost: ErrorClass | undefined;
-  /** Milliseconds since the run began. */
+  /** The start and end are in milliseconds since the run began. */
   readonly fromMs: number;
   readonly toMs: number;
   readonly tookMs: number;
@@ -25,7 +25,7 @@ export type Responded<Request extends ProbeRequest = HttpRequest> = Exchange<Req
 export const hasResponse = <Request extends ProbeRequest>(exchange: Exchange<Request>): exchange is Responded<Request> =>
   exchange.http !== undefined;
 
-/** The exchange that a record stores as this observation. */
+/** Builds an exchange from an observation, the form in which the run record stores it. */
 export function exchangeOf<Request extends ProbeRequest>(request: Request, observation: Observation): Exchange<Request> {
   const { outcome, atMs, durationMs } = observation;
   const http = httpResponseOf(observation);
@@ -41,13 +41,13 @@ export function exchangeOf<Request extends ProbeRequest>(request: Request, obser
   };
 }
 
-/** The HTTP requests among these that were sent. */
+/** Returns the exchanges of the HTTP requests that were actually sent. */
 export const httpExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
-  [...observations].flatMap((one) =>
-    one.question.kind === 'http' && one.outcome.kind !== 'withheld' ? exchangeOf(one.question, one) : [],
+  [...observations].flatMap((observation) =>
+    observation.question.kind === 'http' && observation.outcome.kind !== 'withheld' ? exchangeOf(observation.question, observation) : [],
   );
 
-/** Whether something in front of the nodes gives the same response to all of these on purpose: no failure, and no rate limit. */
+/** Whether a gateway deliberately intercepts all these requests: it returns the same status to each, and that is neither 5xx nor 429. */
 export const areClosedInFront = (exchanges: readonly Exchange[]): boolean =>
   new Set(exchanges.map(({ reading }) => reading.status)).size === 1 &&
   exchanges.every(({ reading: { isFromGateway, status = 0 } }) => isFromGateway && status < 500 && status !== 429);

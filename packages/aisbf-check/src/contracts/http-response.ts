@@ -8,25 +8,25 @@ function parse(text: string): { readonly json?: unknown } {
     const json = parseJson(text);
     return { json };
   } catch {
-    // Not JSON, or too deep to be read, is a fact about the answer, told by the field's absence.
+    // A body that is not JSON, or is nested too deeply, is a valid observation. The missing field reports it.
     return {};
   }
 }
 
-/** `application/json`, `application/problem+json`; one that names no type may be anything. */
+/** Whether a content type allows JSON: `application/json`, `application/problem+json`, or no content type at all. */
 export const maybeJson = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
 
-/** An HTTP answer as contracts look at it. What calls itself something else, or broke off, is no JSON, whatever it reads like. */
+/** Returns a response with its body parsed. A body that is incomplete or has another content type is not parsed, even if it looks like JSON. */
 export const responseView: (response: HttpResponse) => ResponseView = oncePer(({ status, headers, body, incomplete }) => {
   const contentType = headers['content-type'] ?? '';
-  const whole = incomplete !== true && maybeJson(contentType);
-  return { status, contentType, body, ...(whole ? parse(body) : {}) };
+  const shouldParse = incomplete !== true && maybeJson(contentType);
+  return { status, contentType, body, ...(shouldParse ? parse(body) : {}) };
 });
 
-/** How long the body was when it came. */
+/** Returns the size of the body as it was received, before it was reduced for the record. */
 export const bodyBytes = ({ body, whole }: HttpResponse): number => whole?.bytes ?? Buffer.byteLength(body);
 
-/** What came, in few words: `text/html, 1200 bytes`. */
+/** Describes a body in a few words, such as `text/html, 1200 bytes`. */
 export function responseWords(response: HttpResponse): string {
   const { headers, body, incomplete } = response;
   const encoding = headers['content-encoding'];

@@ -1,6 +1,6 @@
 /**
- * What checks read of the items in a node's listings (models, members of rotations, choices of autoselects; docs/internals/aisbf 1.4). Descriptions, prices and the
- * like make up most of a long listing, and are read by nobody.
+ * The fields that checks read from the items of a node's listings: models, rotation members and autoselect choices (docs/internals/aisbf 1.4).
+ * No check reads the other fields, such as descriptions and prices, which make up most of a long listing.
  */
 export const LISTED_FIELDS: ReadonlySet<string> = new Set([
   'id',
@@ -12,7 +12,7 @@ export const LISTED_FIELDS: ReadonlySet<string> = new Set([
   'provider_id',
   'weight',
   'model_id',
-  // Of an error that lists what is wrong.
+  // These are the fields of the items in a validation error.
   'type',
   'loc',
   'msg',

@@ -18,7 +18,7 @@ const LISTING: readonly Change[] = [
   [['data', 0, 'owned_by'], null],
 ];
 
-/* Recording of each endpoint, and changes of which each must be refused. */
+/* The recording of each endpoint, and mutations that its schema must reject. */
 const ENDPOINTS: Readonly<Record<EndpointId, readonly [topic: string, id: string, changes: readonly Change[]]>> = {
   root: [
     'listings',
@@ -54,7 +54,7 @@ describe.each(Object.entries(ENDPOINTS))('endpoint %s', (id, [topic, row, change
   const one = recorded(topic, row);
   const endpoint = Object.values(contract.endpoints).find((candidate) => candidate.id === id);
 
-  it('is asked as it was recorded, and its answer is accepted', () => {
+  it('matches the recorded request, and accepts the recorded response', () => {
     expect(endpoint).toMatchObject({ method: one.request.method, path: one.request.path });
     expect(endpoint?.auth).toBe(one.request.bearer === 'none' ? 'open' : 'global');
     expect(endpoint?.schema.safeParse(one.response.json).success).toBe(true);
@@ -68,9 +68,9 @@ describe.each(Object.entries(ENDPOINTS))('endpoint %s', (id, [topic, row, change
     },
   );
 
-  it.each([undefined, null, [], 'ok', { error: 7 }])('is refused as %j', (json) => {
+  it.each([undefined, null, [], 'ok', { error: 7 }])('rejects %j', (json) => {
     const accepted = endpoint?.schema.safeParse(json).success;
-    /* an object of anything is a map of rotations only where its values are */
+    // An object counts as a map of rotations only if its values are rotations.
     expect(accepted).toBe(false);
   });
 });
@@ -85,7 +85,7 @@ describe('projections of the listings', () => {
     ]);
   });
 
-  it('reads what an autoselect chooses among, and its selector only where it is told', () => {
+  it('reads the choices of an autoselect, and its selector if the listing names one', () => {
     const listed = recorded('listings', 'autoselects').response.json;
     expect(contract.autoselectsOf(listed).get('auto1')).toEqual({ rotations: ['rr', 'prio'] });
     const told = { auto1: { ...Object(listed).auto1, selection_model: 'ol1/m1' } };
@@ -104,7 +104,7 @@ describe('projections of the listings', () => {
     expect(contract.modelIdsOf(recorded('listings', 'rotation-models').response.json)).toEqual(['ol1/m1', 'ol2/m1', 'ol3/m1']);
   });
 
-  it('finds nothing in what is no listing', () => {
+  it('returns nothing for a body that is not a listing', () => {
     for (const json of [undefined, null, 'x', { a: 1 }, recordings('auth')[0]?.response.json]) {
       expect(contract.rotationsOf(json).size).toBe(0);
       expect(contract.autoselectsOf(json).size).toBe(0);

@@ -3,15 +3,15 @@ import type { Member } from './contract.js';
 import { parseModel } from './model-grammar.js';
 import { autoselectsSchema, modelsSchema, providersSchema, rotationsSchema } from './schemas.js';
 
-/** What is not a listing reads as an empty one: whether it is one is judged by its schema, elsewhere. */
-const read = <T>(schema: z.ZodType<T>, json: unknown): T | undefined => {
+/** Callers treat an invalid listing as empty. A separate check validates listings against their schemas. */
+const parseListing = <T>(schema: z.ZodType<T>, json: unknown): T | undefined => {
   const parsed = schema.safeParse(json);
   return parsed.success ? parsed.data : undefined;
 };
 
-/** Members of each rotation, from `GET /api/rotations` (docs/internals/aisbf 1.4). */
+/** Returns the members of each rotation, from `GET /api/rotations` (docs/internals/aisbf 1.4). */
 export function rotationsOf(json: unknown): ReadonlyMap<string, readonly Member[]> {
-  const listing = read(rotationsSchema, json) ?? {};
+  const listing = parseListing(rotationsSchema, json) ?? {};
   return new Map(
     Object.entries(listing).map(([id, rotation]) => [
       id,
@@ -27,11 +27,11 @@ export function rotationsOf(json: unknown): ReadonlyMap<string, readonly Member[
 }
 
 /**
- * What each autoselect chooses among, from `GET /api/autoselect`. Released nodes do not list the model that selects (measured on
- * 0.99.87); where an answer names it as provider and model, it is given.
+ * Returns the rotations that each autoselect chooses among, from `GET /api/autoselect`. `selector` is the model that makes the choice. It is
+ * set only if the listing names it as provider and model, which released nodes do not (measured on 0.99.87).
  */
 export function autoselectsOf(json: unknown): ReadonlyMap<string, { readonly rotations: readonly string[]; readonly selector?: Member }> {
-  const listing = read(autoselectsSchema, json) ?? {};
+  const listing = parseListing(autoselectsSchema, json) ?? {};
   return new Map(
     Object.entries(listing).map(([id, autoselect]) => {
       const selector = parseModel(autoselect.selection_model ?? '');
@@ -45,17 +45,18 @@ export function autoselectsOf(json: unknown): ReadonlyMap<string, { readonly rot
 }
 
 /** Returns the route that an autoselect uses when its selection fails. */
-export const fallbackOf = (json: unknown, id: string): string | undefined => read(autoselectsSchema, json)?.[id]?.fallback ?? undefined;
+export const fallbackOf = (json: unknown, id: string): string | undefined =>
+  parseListing(autoselectsSchema, json)?.[id]?.fallback ?? undefined;
 
-/** Address and type of each global provider, from `GET /api/v1/providers` (docs/internals/aisbf 1.3). */
+/** Returns the endpoint and type of each global provider, from `GET /api/v1/providers` (docs/internals/aisbf 1.3). */
 export function providersOf(json: unknown): ReadonlyMap<string, { readonly endpoint: string; readonly type: string }> {
-  const listing = read(providersSchema, json)?.providers ?? {};
+  const listing = parseListing(providersSchema, json)?.providers ?? {};
   return new Map(Object.entries(listing).map(([id, { endpoint, type }]) => [id, { endpoint: endpoint ?? '', type }]));
 }
 
 const bareList = z.array(z.looseObject({ id: z.string() }));
 
-/** Ids of a models listing, in its order; also of the bare arrays below `/api/ID/models`. */
+/** Returns the ids in a model listing, in order. It also accepts the plain array that `/api/ID/models` returns. */
 export function modelIdsOf(json: unknown): readonly string[] {
-  return (read(modelsSchema, json)?.data ?? read(bareList, json) ?? []).map(({ id }) => id);
+  return (parseListing(modelsSchema, json)?.data ?? parseListing(bareList, json) ?? []).map(({ id }) => id);
 }

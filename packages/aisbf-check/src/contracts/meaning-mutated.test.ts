@@ -4,7 +4,7 @@ import { contractFor } from './registry.js';
 
 const contract = contractFor('aisbf-0.99', '0.99.87');
 
-describe('a completion with one judged field changed is none', () => {
+describe('a completion is rejected if one evaluated field is changed', () => {
   const completions = ['chat-direct', 'chat-rotations', 'chat-users'].flatMap((topic) =>
     recordings(topic)
       .filter(({ response, request }) => response.status === 200 && request.path.endsWith('/chat/completions'))
@@ -48,7 +48,7 @@ describe('a completion without text', () => {
     ['is a refusal', { refusal: 'I cannot help with that.' }],
     ['reached its limit while the model was thinking', {}, 'length'],
     ['was held back by a content filter', {}, 'content_filter'],
-  ])('that %s is one', (_, message, reason) => {
+  ])('that %s is valid', (_, message, reason) => {
     expect(contract.meaningOf(jsonView(200, withChoice(message, reason)))).toMatchObject({ code: 'completed', text: '' });
   });
 
@@ -64,7 +64,7 @@ describe('a completion without text', () => {
   it.each([
     ['all tokens that it may use', { completion_tokens: 64 }],
     ['tokens for reasoning', { completion_tokens: 9, completion_tokens_details: { reasoning_tokens: 9 } }],
-  ])('that used %s is one', (_, usage) => {
+  ])('that used %s is valid', (_, usage) => {
     expect(contract.meaningOf(jsonView(200, mutated(withChoice({}), ['usage'], usage))).code).toBe('completed');
   });
 
@@ -95,7 +95,7 @@ describe('a completion of a real provider', () => {
     { type: 'text', text: 'ok' },
   ];
 
-  it('may have a list of parts as its content, of which the texts count', () => {
+  it('may have a list of parts as its content, whose texts are joined', () => {
     const completion = mutated(response.json, ['choices', 0, 'message', 'content'], parts);
     expect(contract.meaningOf(jsonView(200, completion))).toMatchObject({ code: 'completed', text: 'ok' });
   });
@@ -120,20 +120,20 @@ describe('a completion of a real provider', () => {
   });
 });
 
-describe('a failure dressed as a completion', () => {
+describe('a failure that is formatted as a completion', () => {
   const { response } = recorded('chat-all-fail', 'all-fail');
 
-  it('is a failure with status 200 as well, where notifyerrors is on', () => {
+  it('is a failure even with status 200, as with notifyerrors', () => {
     expect(contract.meaningOf(jsonView(200, response.json))).toMatchObject({ code: 'all-providers-failed', reachedProvider: true });
     expect(contract.chatSchema.safeParse(response.json).success).toBe(false);
   });
 
-  it('reached nobody where every member was in cooldown already', () => {
+  it('reached no provider if every member was already in cooldown', () => {
     expect(contract.meaningOf(viewOf(recorded('chat-all-fail', 'all-in-cooldown'))).reachedProvider).toBe(false);
     expect(contract.meaningOf(viewOf(recorded('chat-failures', 'all-in-cooldown-stream'))).reachedProvider).toBe(false);
   });
 
-  it('is not one without its mark', () => {
+  it('is not recognised without its marker', () => {
     expect(contract.meaningOf(jsonView(429, mutated(response.json, ['aisbf_error'], false))).code).toBe('garbage');
     expect(contract.meaningOf(jsonView(429, mutated(response.json, ['rotation_id']))).code).toBe('garbage');
   });
@@ -143,11 +143,11 @@ describe('streams', () => {
   const whole = viewOf(recorded('chat-streams', 'kilo'));
   const withBody = (change: (body: string) => string) => contract.meaningOf({ ...whole, body: change(whole.body) });
 
-  it('are put together again', () => {
+  it('are reassembled', () => {
     expect(contract.meaningOf(whole)).toMatchObject({ code: 'completed', text: expect.stringMatching(/^hello from s1 n=1/) });
   });
 
-  it('may begin with what the filter of Azure OpenAI says of the prompt', () => {
+  it('may begin with the prompt filter result of Azure OpenAI', () => {
     const first = { id: '', object: '', created: 0, model: '', choices: [], prompt_filter_results: [{ prompt_index: 0 }] };
     expect(withBody((body) => `data: ${JSON.stringify(first)}\n\n${body}`)).toEqual(contract.meaningOf(whole));
   });
@@ -158,11 +158,11 @@ describe('streams', () => {
     ['with a line that is not JSON', (body: string) => body.replace('data: {', 'data: {{')],
     ['with chunks that are none', (body: string) => body.replaceAll('"choices"', '"options"')],
     ['of an HTML page', () => '<html></html>'],
-  ])('are garbage %s', (_, change) => {
+  ])('are malformed %s', (_, change) => {
     expect(withBody(change).code).toBe('garbage');
   });
 
-  it('failed where one line is an error, whatever came before', () => {
+  it('have failed if any line is an error', () => {
     const broken = withBody((body) => body.replace('data: [DONE]', 'data: {"error": "Kilo API streaming error (500): gone"}'));
     expect(broken).toMatchObject({ code: 'upstream-failed', reachedProvider: true });
     expect(withBody(() => 'data: {"error": "Kilo API streaming error (429): slower"}\n\n').code).toBe('upstream-rate-limited');
@@ -183,7 +183,7 @@ describe('what a 503 means', () => {
     expect(contract.meaningOf(jsonView(503, { detail }))).toMatchObject({ code, ...(code !== 'garbage' && { reachedProvider: false }) });
   });
 
-  it('is the gateway before the node where no node speaks so', () => {
+  it('is a gateway error if the body is not from a node', () => {
     for (const status of [502, 503, 504]) {
       const html = { status, contentType: 'text/html', body: '<html><center>nginx</center></html>' };
       expect(contract.meaningOf(html).code).toBe('gateway-error');
@@ -203,7 +203,7 @@ describe('the three meanings of a 429', () => {
     expect(contract.meaningOf(jsonView(429, json))).toMatchObject({ code, reachedProvider });
   });
 
-  it('and its disguise as 500 up to 0.99.87', () => {
+  it('include the 500 that releases up to 0.99.87 return instead', () => {
     expect(contract.meaningOf(jsonView(500, { detail: 'Error code: 429 - slow down' })).code).toBe('upstream-rate-limited');
   });
 });
@@ -211,20 +211,20 @@ describe('the three meanings of a 429', () => {
 describe('a bare 500', () => {
   const bare = { status: 500, contentType: 'text/plain; charset=utf-8', body: 'Internal Server Error' };
 
-  it('is the node own fault; a direct chat reached nobody, a rotation may have', () => {
+  it('is an internal error, which may have reached a provider only for a rotation', () => {
     expect(contract.meaningOf(bare, 'direct')).toMatchObject({ code: 'internal-error', reachedProvider: false });
     expect(contract.meaningOf(bare, 'rotation').reachedProvider).toBe(true);
     expect(contract.meaningOf(bare).reachedProvider).toBe(true);
   });
 
-  it('is a provider failure with a detail, and garbage with a text no node says', () => {
+  it('is a provider failure if it has a detail, and malformed if its text is unknown', () => {
     expect(contract.meaningOf(jsonView(500, { detail: 'Connection error.' })).code).toBe('upstream-failed');
     expect(contract.meaningOf({ ...bare, body: 'oops' }).code).toBe('garbage');
     expect(contract.meaningOf({ ...bare, contentType: 'text/html' }).code).toBe('garbage');
   });
 });
 
-describe('answers that are no chat answer at all', () => {
+describe('responses that have no known format', () => {
   it.each([null, [], 7, 'text', {}, { choices: 'x' }, { error: {} }, { detail: null }])(
     '%j is never completed and never throws',
     (json) => {

@@ -7,7 +7,7 @@ const contract = contractFor('aisbf-0.99', '0.99.87');
 
 type Expected = Readonly<Record<string, ChatMeaning['code']>>;
 
-/* Written from docs/internals/aisbf 1.6, 1.7 and 12, not from the classifier: a row of a recording without its meaning here fails. */
+/* These expectations come from docs/internals/aisbf 1.6, 1.7 and 12, and not from the classifier. Every recorded row needs one. */
 const DIRECT: Expected = {
   ollama: 'completed',
   'ollama-again-from-cache': 'completed',
@@ -156,7 +156,7 @@ describe.each([
   });
 });
 
-describe('a request the node calls invalid', () => {
+describe('a request that fails the validation of the node', () => {
   it.each(recordings('chat-validation').map((one) => [one.id, one] as const))(
     '%s never counts as an answer, and reached nobody',
     (_, one) => {

@@ -18,42 +18,42 @@ import {
 import { failedOver, servedBy } from './served-by.js';
 import { isUseful, textOf } from './useful-completion.js';
 
-/** What a chat was sent to; a node's own fault before any upstream can only be told from it. */
+/** The kind of route that a chat was sent to. It is needed to tell whether a plain 500 happened before any provider was called. */
 export type ChatRouting = 'direct' | 'rotation' | 'autoselect';
 
-const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: string, more: Partial<ChatMeaning> = {}): ChatMeaning => ({
+const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: string, fields: Partial<ChatMeaning> = {}): ChatMeaning => ({
   code,
   reachedProvider,
   detail,
-  ...more,
+  ...fields,
 });
 
-const completion = (hasUse: boolean, more: Partial<ChatMeaning>): ChatMeaning =>
-  hasUse
-    ? meaning('completed', true, 'completed', more)
-    : meaning('upstream-garbled', true, 'the completion has no text, no tool call and no reason for that', { ...more, isEmpty: true });
+const completion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
+  isUsefulCompletion
+    ? meaning('completed', true, 'completed', fields)
+    : meaning('upstream-garbled', true, 'the completion has no text, no tool call and no reason for that', { ...fields, isEmpty: true });
 
-/** What the words of a node mean, whatever the chat was sent to. Many test cases look at the same answer. */
-const meaningByWords = oncePer((response: ResponseView): ChatMeaning | undefined =>
+/** Interprets a response that has one of AISBF's formats. The result is cached, because many test cases read the same response. */
+const meaningOfKnownFormat = oncePer((response: ResponseView): ChatMeaning | undefined =>
   response.contentType.startsWith('text/event-stream')
     ? meaningOfStream(response)
-    : (meaningOfMadeUp(response) ?? meaningOfMiddleware(response) ?? meaningOfRoute(response)),
+    : (meaningOfCompletion(response) ?? meaningOfMiddleware(response) ?? meaningOfRoute(response)),
 );
 
-/** What the answer to a chat means (docs/internals/aisbf 1.6, 1.7, D4, D5). */
+/** Classifies the response to a chat: whether it completed, why it failed, and whether a provider was called (docs/internals/aisbf 1.6, 1.7, D4, D5). */
 export const meaningOf = (response: ResponseView, sent?: ChatRouting): ChatMeaning =>
-  meaningByWords(response) ?? meaningOfForeign(response, sent);
+  meaningOfKnownFormat(response) ?? meaningOfUnknownFormat(response, sent);
 
-/** Completions, and failures dressed as completions. */
-function meaningOfMadeUp(response: ResponseView): ChatMeaning | undefined {
+/** Interprets a completion, or a failure that AISBF formats as a completion. */
+function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   const failed = allProvidersFailedSchema.safeParse(response.json);
   if (failed.success) {
-    const said = failed.data.choices[0]?.message.content ?? '';
-    /* without attempts every member was in cooldown already, and nobody was asked */
-    return meaning('all-providers-failed', (failed.data.attempted_count ?? 0) > 0, firstLine(said), {
+    const text = failed.data.choices[0]?.message.content ?? '';
+    // If there was no attempt, every member was already in cooldown and no provider was called.
+    return meaning('all-providers-failed', (failed.data.attempted_count ?? 0) > 0, firstLine(text), {
       completionId: failed.data.id,
-      text: said,
-      ...attempts(said),
+      text: text,
+      ...parseRotationFailure(text),
     });
   }
   if (response.status < 200 || response.status > 299) return undefined;
@@ -66,8 +66,8 @@ function meaningOfMadeUp(response: ResponseView): ChatMeaning | undefined {
   const provider = servedBy(response.json);
   const { id, choices, usage } = chat.data;
   const total = usage?.total_tokens;
-  const hasUse = choices.some((choice) => isUseful(choice.message, choice.finish_reason, usage));
-  return completion(hasUse, {
+  const hasUsefulChoice = choices.some((choice) => isUseful(choice.message, choice.finish_reason, usage));
+  return completion(hasUsefulChoice, {
     ...(id && { completionId: id }),
     text: textOf(choices[0]?.message.content),
     ...omitUndefined({ servedBy: provider }),
@@ -76,18 +76,18 @@ function meaningOfMadeUp(response: ResponseView): ChatMeaning | undefined {
   });
 }
 
-/** What a rotation that nobody completed tells of its members and of the last attempt: one line for each (docs/internals/aisbf 1.7). */
-function attempts(said: string): Pick<ChatMeaning, 'failedProviders' | 'skippedProviders' | 'lastError'> {
-  const members = [...said.matchAll(/^• ([^:\n]+): /gm)].flatMap(([, provider]) => provider ?? []);
-  const tried = /^All providers in rotation '.*' failed after [1-9]\d* attempts/.test(said);
-  const lastError = /^\*\*Last error:\*\*\n(?!None$)(.+)$/m.exec(said)?.[1];
+/** Parses the message of a failed rotation, which has one line for each member and one for the last error (docs/internals/aisbf 1.7). */
+function parseRotationFailure(message: string): Pick<ChatMeaning, 'failedProviders' | 'skippedProviders' | 'lastError'> {
+  const members = [...message.matchAll(/^• ([^:\n]+): /gm)].flatMap(([, provider]) => provider ?? []);
+  const tried = /^All providers in rotation '.*' failed after [1-9]\d* attempts/.test(message);
+  const lastError = /^\*\*Last error:\*\*\n(?!None$)(.+)$/m.exec(message)?.[1];
   return {
     ...(members.length > 0 && (tried ? { failedProviders: members } : { skippedProviders: members })),
     ...omitUndefined({ lastError }),
   };
 }
 
-/** `{"error": ...}`: said before any route was reached. */
+/** Interprets `{"error": ...}`, which a middleware returns before the request reaches a route. */
 function meaningOfMiddleware(response: ResponseView): ChatMeaning | undefined {
   const refusal = refusalOf(response);
   if (refusal !== undefined) return meaning('refused', false, refusal, { refusal });
@@ -96,21 +96,21 @@ function meaningOfMiddleware(response: ResponseView): ChatMeaning | undefined {
   }
   const tier = tierErrorSchema.safeParse(response.json);
   if (tier.success && [402, 403, 429].includes(response.status)) return meaning('tier-blocked', false, tier.data.error);
-  const said = errorMessageSchema.safeParse(response.json);
-  if (!said.success) return undefined;
-  if (response.status === 401 || response.status === 403) return meaning('refused', false, said.data.error);
-  if (response.status === 402) return meaning('tier-blocked', false, said.data.error);
-  return meaning(response.status >= 500 ? 'internal-error' : 'garbage', response.status >= 500, said.data.error);
+  const parsed = errorMessageSchema.safeParse(response.json);
+  if (!parsed.success) return undefined;
+  if (response.status === 401 || response.status === 403) return meaning('refused', false, parsed.data.error);
+  if (response.status === 402) return meaning('tier-blocked', false, parsed.data.error);
+  return meaning(response.status >= 500 ? 'internal-error' : 'garbage', response.status >= 500, parsed.data.error);
 }
 
-/** `{"detail": ...}`: said by a route. */
+/** Interprets `{"detail": ...}`, which a route returns. */
 function meaningOfRoute(response: ResponseView): ChatMeaning | undefined {
-  const said = errorDetailSchema.safeParse(response.json);
-  if (said.success) {
-    const rule = meaningOfDetail(response.status, said.data.detail);
+  const parsed = errorDetailSchema.safeParse(response.json);
+  if (parsed.success) {
+    const rule = meaningOfDetail(response.status, parsed.data.detail);
     return rule === undefined
-      ? meaning('garbage', response.status >= 500, `status ${response.status} with an unknown text: ${firstLine(said.data.detail)}`)
-      : meaning(rule.code, rule.reachedProvider, firstLine(said.data.detail));
+      ? meaning('garbage', response.status >= 500, `status ${response.status} with an unknown text: ${firstLine(parsed.data.detail)}`)
+      : meaning(rule.code, rule.reachedProvider, firstLine(parsed.data.detail));
   }
   const invalid = validationErrorSchema.safeParse(response.json);
   if (response.status === 422 && invalid.success)
@@ -118,17 +118,17 @@ function meaningOfRoute(response: ResponseView): ChatMeaning | undefined {
   return undefined;
 }
 
-/** Not in the words of a node's routes: its last resort, or something in front of it. */
-function meaningOfForeign(response: ResponseView, sent: ChatRouting | undefined): ChatMeaning {
+/** Interprets any other response. It comes from the node's handler for uncaught errors, or from a gateway in front of the node. */
+function meaningOfUnknownFormat(response: ResponseView, sent: ChatRouting | undefined): ChatMeaning {
   const { status } = response;
   if (status === 500 && response.body.trim() === 'Internal Server Error' && response.contentType.startsWith('text/plain')) {
-    /* a direct call's upstream errors are told in a detail, so this one came before; a rotation's need not be */
+    // A direct chat reports provider errors in `detail`, so this error happened before the call. That is not certain for a rotation.
     return meaning('internal-error', sent !== 'direct', 'Internal Server Error');
   }
   if ([502, 503, 504].includes(status)) {
     return meaning('gateway-error', status !== 503, `status ${status} from a gateway in front of the node`);
   }
-  /* too many, or too late, for something that is no node */
+  // A gateway rate-limited the request, or timed out while receiving it.
   if ((status === 429 || status === 408) && isMadeByGateway(response))
     return meaning('gateway-error', false, `status ${status} from a gateway in front of the node`);
   return meaning('garbage', status >= 500, `status ${status} with a body that is not from AISBF`);
@@ -137,24 +137,24 @@ function meaningOfForeign(response: ResponseView, sent: ChatRouting | undefined)
 /** @param mayEndEarly the release drops the end of this provider's streams, so a stream without an end is complete */
 export function meaningOfStream(response: ResponseView, mayEndEarly = false): ChatMeaning {
   const stream = readStream(response.body);
-  const more = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
+  const fields = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
   if (stream.error !== undefined) {
-    /* the headers were out already; the text is the one that a plain answer would have had under 500 */
-    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', true, firstLine(stream.error), more);
+    // The headers were already sent. Without streaming, the same error text would have come with status 500.
+    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', true, firstLine(stream.error), fields);
   }
   if (stream.id?.startsWith('error-') && stream.text.startsWith('All providers in rotation ')) {
     return meaning('all-providers-failed', / failed after [1-9]\d* attempts/.test(stream.text), firstLine(stream.text), {
-      ...more,
-      ...attempts(stream.text),
+      ...fields,
+      ...parseRotationFailure(stream.text),
     });
   }
   if (response.status !== 200) return meaning('garbage', true, `a stream with status ${response.status}`);
-  if (stream.malformed !== undefined) return meaning('garbage', true, 'a line of the stream is not a valid chunk', more);
+  if (stream.malformed !== undefined) return meaning('garbage', true, 'a line of the stream is not a valid chunk', fields);
   if (stream.chunks === 0) return meaning('garbage', true, 'the stream is empty');
-  if (!stream.finished && !mayEndEarly) return meaning('garbage', true, 'the stream stopped before its end', more);
+  if (!stream.finished && !mayEndEarly) return meaning('garbage', true, 'the stream stopped before its end', fields);
   // The reason for a missing text would have been in the chunk that the release drops.
   return completion(stream.isUseful || !stream.finished, {
-    ...more,
+    ...fields,
     ...(stream.provider !== undefined && { servedBy: stream.provider, failedOver: true as const }),
     ...omitUndefined({ totalTokens: stream.totalTokens }),
   });

@@ -14,10 +14,10 @@ const KINDS = {
 const isKind = (word: string): word is keyof typeof KINDS => Object.hasOwn(KINDS, word);
 
 /**
- * A model as a person writes it, in the grammar of the documents (`autoselect:chat-default`) or of released nodes
- * (`autoselect/chat-default`, docs/internals/aisbf 1.5). Only the known kinds take a colon; anything else is a provider and its
- * model, parted at the first slash (a model may hold further slashes and colons).
- * @returns undefined where it is neither, or an id is empty
+ * Parses a model name. AISBF's documents write `autoselect:chat-default`, and released nodes expect `autoselect/chat-default`
+ * (docs/internals/aisbf 1.5). Only the known kinds accept a colon. Any other name is `PROVIDER/MODEL`, split at the first slash, and the
+ * model may contain further slashes and colons.
+ * @returns undefined if the name has neither form, or if an id is empty
  */
 export function parseModel(text: string): ModelRef | undefined {
   const separator = /[:/]/.exec(text)?.index;

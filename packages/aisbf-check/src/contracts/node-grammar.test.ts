@@ -4,7 +4,7 @@ import { isMadeByGateway } from './node-grammar.js';
 
 const text = (status: number, contentType: string, body: string) => ({ status, contentType, body });
 
-describe('who made a response', () => {
+describe('the author of a response', () => {
   const topics = [
     'auth',
     'auth-off',
@@ -22,7 +22,7 @@ describe('who made a response', () => {
       .map((one) => [`${topic}/${one.id}`, one] as const),
   );
 
-  it.each(recorded)('a node: %s', (_, one) => {
+  it.each(recorded)('is a node: %s', (_, one) => {
     expect(isMadeByGateway(viewOf(one))).toBe(false);
   });
 
@@ -36,11 +36,11 @@ describe('who made a response', () => {
     ['an edge with words near to those of a node', jsonView(429, { error: 'Rate limit exceeded' })],
     ['AWS', jsonView(504, { message: 'Endpoint request timed out' })],
     ['a login page in place of an answer', text(200, 'text/html', '<html>Please log in</html>')],
-  ])('something in front of it: %s', (_, view) => {
+  ])('is a gateway: %s', (_, view) => {
     expect(isMadeByGateway(view)).toBe(true);
   });
 
-  it('the server process of a node, by its name', () => {
+  it('is a node if the Server header says so', () => {
     expect(isMadeByGateway(text(503, 'text/plain', 'Service Unavailable'), 'uvicorn')).toBe(false);
     expect(isMadeByGateway(text(503, 'text/plain', 'Service Unavailable'), 'nginx')).toBe(true);
   });

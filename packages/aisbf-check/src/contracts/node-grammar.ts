@@ -2,25 +2,25 @@ import { z } from 'zod';
 import type { ResponseView } from './response-view.js';
 import { clientRateLimitSchema, tierErrorSchema } from './schemas.js';
 
-/** Nodes name it in every response (docs/internals/aisbf 4); what stands in front of them may put its own name there instead. */
+/** Nodes send this `Server` header with every response (docs/internals/aisbf 4). A gateway may replace it with its own name. */
 const NODE_SERVER = /^uvicorn\b/i;
 
 const detail = z.looseObject({ detail: z.unknown().refine((value) => value !== undefined) });
 /** A completion, or what a rotation returns in place of one. */
 const completion = z.looseObject({ choices: z.array(z.unknown()) });
-/** Errors of routes and of middlewares: `{"detail": ...}`, `{"error": "..."}`. */
+/** The error formats of a node: `{"detail": ...}` from routes, `{"error": "..."}` from middlewares, and a completion from failed rotations. */
 const nodeError = z.union([detail, z.looseObject({ error: z.string() }), completion]);
 
-/** What the server process of a node says before any route is reached. */
+/** The plain-text errors that a node's HTTP server returns itself. */
 const SERVER_TEXTS: readonly string[] = ['Internal Server Error', 'Invalid HTTP request received.'];
 
-/** Whether a 429 says what a node says of one. */
+/** Whether the body of a 429 has one of the formats that a node uses. */
 const isNodeLimit = (json: unknown): boolean =>
   [clientRateLimitSchema, tierErrorSchema, completion, detail].some((schema) => schema.safeParse(json).success);
 
 /**
- * Whether something in front of the nodes (a balancer, an edge, a sidecar) made this response by itself: it is in the words of no node. Of API paths
- * only: pages of the dashboard are HTML, and nothing tells of a response to HEAD. A success in JSON is taken for a node's.
+ * Whether a gateway in front of the nodes (a balancer, edge proxy or sidecar) produced this response, judging by a format that no node uses.
+ * A success in JSON counts as a node's. Use it only for API paths: dashboard pages are HTML, and a response to HEAD has no body to judge.
  * @param server the `server` header
  */
 export function isMadeByGateway({ status, contentType, body, json }: ResponseView, server = ''): boolean {

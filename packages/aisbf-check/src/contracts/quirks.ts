@@ -1,9 +1,9 @@
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 
-/** Stands for no release: every quirk off. */
+/** The name of a hypothetical release without any quirks. */
 export const AS_DESIGNED = 'as-designed';
 
-/** Something that a node does otherwise than designed: off as designed, on as a release shipped it. */
+/** A known deviation of an AISBF release from its intended behaviour. */
 interface Quirk {
   readonly title: string;
   /** Where it was measured, in `docs/internals/aisbf`. */
@@ -12,7 +12,7 @@ interface Quirk {
 
 const quirk = (title: string, section: string): Quirk => ({ title, citation: `docs/internals/aisbf ${section}` });
 
-/** What each quirk means. Which release has which stands in `releases/`. */
+/** Describes each quirk. The files in `releases/` list the quirks of each release. */
 export const QUIRKS = {
   'openai-type-fails': quirk('providers of type openai and anthropic return 500 and are missing in listings', '12.B 1'),
   'tier-fails': quirk('a user with an existing tier gets 500 for all but listings', '12.B 2'),
@@ -37,21 +37,21 @@ export const QUIRKS = {
 
 export type QuirkId = keyof typeof QUIRKS;
 
-/** What a cluster was seen to do otherwise than its release, with authentication on. Kept in the record among the quirks. */
+/** A quirk of one cluster and not of its release: `/health` needs no token although authentication is enabled. Records list it among the quirks. */
 export const HEALTH_OPEN = 'health-open';
 export type OwnQuirk = typeof HEALTH_OPEN;
 
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 
-/** Of a release, what its contract needs. */
+/** The fields of a release file that the contract needs. */
 interface ReleaseQuirks {
   readonly release: string;
   readonly quirks: readonly string[];
 }
 
 /**
- * Quirks of a release; of one that is not known, those of the known release next below it (else of the oldest).
- * @throws where its file names one that the contract does not have
+ * Returns the quirks of a release. An unknown release gets those of the closest older release, or else those of the oldest one.
+ * @throws if the release file names a quirk that is not in {@link QUIRKS}
  */
 export function quirksOf(version: string, releases: readonly ReleaseQuirks[] = RELEASES): ReadonlySet<QuirkId> {
   const release = releaseLike(version, releases);

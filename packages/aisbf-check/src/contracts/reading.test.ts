@@ -26,7 +26,7 @@ const observed = (question: ProbeRequest, outcome: Outcome): Observation => ({
   durationMs: 5,
 });
 
-describe('who made a response, and what it says', () => {
+describe('the author and content of a response', () => {
   it.each([
     ['node', json(403, { error: 'Invalid authentication token' }), { refusal: 'unknown-token', status: 403 }],
     ['node', response(500, 'text/plain', 'Internal Server Error'), { words: 'Internal Server Error' }],
@@ -40,17 +40,17 @@ describe('who made a response, and what it says', () => {
       expect(readResponse(request, outcome)).toMatchObject({ author, isFromGateway: false, ...says });
   });
 
-  it.each([200, 502])('a page with status %i is of whoever stands at that address', (status) => {
+  it.each([200, 502])('attributes an HTML page with status %i to the gateway at that address', (status) => {
     expect(readResponse(chat, page(status))).toMatchObject({ author: 'proxy', isFromGateway: true, words: `Error ${status}` });
     expect(readResponse(balanced(chat), page(status)).author).toBe('balancer');
   });
 
-  it('no provider responds to what is no chat, and a page of the dashboard shows no author', () => {
+  it('attributes only chats to a provider, and no dashboard page to anyone', () => {
     expect(readResponse(get, json(500, { detail: 'Error code: 429' })).author).toBe('node');
     expect(readResponse({ ...get, path: '/dashboard' }, page(200)).author).toBe('unknown');
   });
 
-  it("a store's error is the store's, its silence the driver's", () => {
+  it('attributes an error reply to the store, and a missing reply to the driver', () => {
     const error = { kind: 'unanswered', class: 'store-tls', message: 'insecure transport' } as const;
     expect(readResponse(sql, { ...error, errorNumber: 3159 })).toMatchObject({ author: 'store', errorNumber: 3159 });
     expect(readResponse(sql, { ...error, class: 'store-timeout' }).author).toBe('driver');
@@ -58,7 +58,7 @@ describe('who made a response, and what it says', () => {
 });
 
 describe('an exchange', () => {
-  it('knows its time and its path', () => {
+  it('has its timing and its path', () => {
     const request = { ...balanced(chat), bearer: { kind: 'wrong' } } as const;
     const { path, fromMs, toMs } = exchangeOf(request, observed(request, json(200, {}, { servedBy: { raw: 'x', node: 'n2' } })));
     expect([fromMs, toMs, ...path.map(({ id }) => id)]).toEqual([10, 15, 'balancer', 'n2', 'mysql', 'alpha']);
@@ -71,7 +71,7 @@ describe('an exchange', () => {
     [[page(502)], false],
     [[json(404, { detail: 'Not found' })], false],
     [[], false],
-  ])('is closed on purpose only where a gateway always says the same (%#)', (outcomes, isClosed) => {
+  ])('counts as intercepted only if a gateway always returns the same status (%#)', (outcomes, isClosed) => {
     expect(areClosedInFront(httpExchanges(outcomes.map((outcome) => observed(balanced(get), outcome))))).toBe(isClosed);
   });
 });

@@ -9,16 +9,16 @@ import { refusalOf } from './refusals.js';
 import { wordsIn } from './response-words.js';
 import { mysqlErrorNumberIn } from './store-errors.js';
 
-/** Who made a response, and what it says. */
+/** The interpretation of a response: which component produced it, and what it says. */
 export interface ResponseReading {
   readonly author: Author;
   /** The author is the balancer or a proxy. */
   readonly isFromGateway: boolean;
-  /** Of an HTTP response. */
+  /** The HTTP status, if there is an HTTP response. */
   readonly status: number | undefined;
-  /** The beginning of its text without markup, on one line; empty where it has none. */
+  /** The text of the response without markup, shortened and on one line. It may be empty. */
   readonly words: string;
-  /** MySQL's, also where a node passes it on. */
+  /** MySQL's error number, whether it came directly or through a node. */
   readonly errorNumber: number | undefined;
   /** How a node rejected the caller. */
   readonly refusal: Refusal | undefined;
@@ -28,7 +28,7 @@ export interface ResponseReading {
 
 const OTHER_INFERENCE_SUCCEEDED: ChatMeaning = { code: 'completed', reachedProvider: true, detail: 'completed' };
 
-/** Reads on demand: a large run has tens of thousands of responses, and most are asked one thing. */
+/** Computes each field on demand, because a large run has tens of thousands of responses and most callers need only one field. */
 class HttpReading implements ResponseReading {
   readonly #request: ProbeRequest;
   readonly #http: HttpResponse;
@@ -83,7 +83,7 @@ const withoutHttp = (author: Author, words = '', errorNumber?: number): Response
   meaning: NO_CHAT,
 });
 
-/** The one reading of a response, for runner, checks and diagnosis: from a node, through the balancer or from a store. */
+/** Interprets a response from a node, the balancer or a store. Runner, checks and diagnosis all use this, so that they agree. */
 export function readResponse(request: ProbeRequest, outcome: Outcome): ResponseReading {
   if (outcome.kind === 'withheld') return withoutHttp('driver', outcome.detail);
   if (outcome.kind === 'unanswered') return withoutHttp(authorOfFailure(outcome), outcome.message, outcome.errorNumber);

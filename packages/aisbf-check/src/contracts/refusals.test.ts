@@ -5,7 +5,7 @@ import { contractFor } from './registry.js';
 
 const contract = contractFor('aisbf-0.99', '0.99.87');
 
-/* docs/internals/aisbf 1.6 and 12.C: who is refused with which words. Rows that are not named are no refusal. */
+/* The expected rejections, from docs/internals/aisbf 1.6 and 12.C. Rows that are not listed are not rejections. */
 const REFUSED: Readonly<Record<string, Refusal>> = {
   'health-no-token': 'missing-authorization',
   'health-lower-case-scheme': 'missing-authorization',
@@ -68,13 +68,13 @@ describe('refusals of a released node', () => {
     },
   );
 
-  it('knows authentication that is off by its words', () => {
+  it('recognises disabled authentication by its error text', () => {
     expect(contract.refusalOf(jsonView(401, { error: 'Authentication required. Use a valid API token.' }))).toBe('authentication-off');
     expect(contract.refusalOf(jsonView(401, { detail: 'Authentication required.' }))).toBe('authentication-off');
   });
 });
 
-describe('the way to ask whether a user is let in', () => {
+describe('the request that tests the access of a user', () => {
   it('is the recorded one', () => {
     const { path, accepted } = contract.userProbe('alice');
     const own = recordings('auth').find(({ id }) => id === 'user-path-own');
@@ -82,7 +82,7 @@ describe('the way to ask whether a user is let in', () => {
     expect(own?.response.status).toBe(accepted);
   });
 
-  it('quotes names that a path cannot hold', () => {
+  it('percent-encodes user names', () => {
     expect(contract.userProbe('a/b c').path).toBe('/api/u/a%2Fb%20c/none/models');
   });
 });

@@ -9,7 +9,7 @@ interface Wording {
   readonly text: string;
 }
 
-/** Word for word. Measured on 0.99.87; docs/internals/aisbf 1.6 (error table), 12.C (scopes, paths), 1.2 (authentication off). */
+/** The exact errors with which a node rejects a caller. Measured on 0.99.87; docs/internals/aisbf 1.6, 12.C (scopes, paths), 1.2 (authentication off). */
 const WORDINGS: readonly Wording[] = [
   { refusal: 'missing-authorization', status: 401, field: 'error', text: 'Missing or invalid Authorization header.' },
   { refusal: 'unknown-token', status: 403, field: 'error', text: 'Invalid authentication token' },
@@ -22,14 +22,14 @@ const WORDINGS: readonly Wording[] = [
   { refusal: 'authentication-off', status: 401, field: 'detail', text: 'Authentication required.' },
 ];
 
-const body = z.looseObject({ error: z.string().optional().catch(undefined), detail: z.string().optional().catch(undefined) });
+const errorBodySchema = z.looseObject({ error: z.string().optional().catch(undefined), detail: z.string().optional().catch(undefined) });
 
-/** Which of the contract's refusals an answer is; status and wording must both be right. */
+/** Returns why a node rejected the caller, if both the status and the text match a known rejection. */
 export function refusalOf(response: ResponseView): Refusal | undefined {
-  const parsed = body.safeParse(response.json);
+  const parsed = errorBodySchema.safeParse(response.json);
   if (!parsed.success) return undefined;
   return WORDINGS.find(({ status, field, text }) => status === response.status && parsed.data[field] === text)?.refusal;
 }
 
-/** What a node says with a refusal, in quotes. */
+/** Returns the node's error text for a rejection, in quotes. */
 export const refusalText = (refusal: Refusal): string => `"${WORDINGS.find((one) => one.refusal === refusal)?.text.replace(/\.$/, '')}"`;

@@ -18,31 +18,31 @@ import { isBefore, NEWEST_RELEASE } from './supported-releases.js';
 
 export type ContractId = Contract['id'];
 
-/** How nodes stray from a contract all alike. */
+/** Deviations from the contract that all nodes of a cluster share. */
 export interface Variant {
-  /** `GET /health` is answered without a token: a proxy or a patch exempts it. What shows a token is `/version` then. */
+  /** A proxy or a patch lets `GET /health` through without a token. Tokens are then tested with `/version`. */
   readonly openHealth?: boolean;
 }
 
 /**
- * The contract of that name. `aisbf-0.99` has the quirks of `release` (`as-designed`: none); `playbook` is always
- * as designed, and its release says so.
+ * Builds a contract, which describes the expected behaviour of a node. `aisbf-0.99` includes the quirks (known bugs) of `release`.
+ * `playbook` is AISBF as its playbook describes it: it has no quirks, and its release is always `as-designed`.
  */
 export function contractFor(id: ContractId, release?: string, { openHealth = false }: Variant = {}): Contract {
-  const effective = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
-  const isNewer = isBefore(NEWEST_RELEASE, effective);
+  const effectiveRelease = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
+  const isNewer = isBefore(NEWEST_RELEASE, effectiveRelease);
   const health = id === 'playbook' || openHealth ? 'open' : 'guarded';
   const quirks: Contract['quirks'] = new Set([
-    ...quirksOf(effective),
+    ...quirksOf(effectiveRelease),
     ...(id !== 'playbook' && openHealth ? ([HEALTH_OPEN] as const) : []),
   ]);
-  // A later release may have repaired them, so its routes are tried.
-  const isBroken = (model: ModelRef): boolean => !isNewer && fails(model, quirks);
+  // A release newer than the known ones may have fixed these routes, so they are tried.
+  const isBroken = (model: ModelRef): boolean => !isNewer && isBrokenByQuirk(model, quirks);
   const separator = id === 'playbook' ? ':' : '/';
   const target: Contract['chatTarget'] = (model, identity) => chatTarget(model, identity, separator);
   return {
     id,
-    release: effective,
+    release: effectiveRelease,
     quirks,
     endpoints: health === 'open' ? playbookEndpoints : releasedEndpoints,
     tokenProbe: health === 'open' ? 'version' : 'health',
@@ -74,10 +74,10 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
   };
 }
 
-/** The contract that a stored record was made under; an empty release is one that was never found. */
+/** Rebuilds the contract of a stored record. An empty `release` means that the run did not detect one. */
 export const contractOf = (id: ContractId, release: string, quirks: readonly string[] = []): Contract =>
   contractFor(id, release === '' ? undefined : release, { openHealth: quirks.includes(HEALTH_OPEN) });
 
-const fails = (model: ModelRef, quirks: Contract['quirks']): boolean =>
+const isBrokenByQuirk = (model: ModelRef, quirks: Contract['quirks']): boolean =>
   (model.kind === 'user-rotation' && quirks.has('user-rotation-fails')) ||
   (model.kind === 'user-autoselect' && quirks.has('user-autoselect-fails'));

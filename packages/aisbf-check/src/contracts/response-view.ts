@@ -1,4 +1,4 @@
-/** One answer, reduced to what a contract judges by. */
+/** An HTTP response, reduced to the fields that a contract evaluates. */
 export interface ResponseView {
   readonly status: number;
   readonly contentType: string;

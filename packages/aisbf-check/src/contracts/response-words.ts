@@ -3,21 +3,23 @@ import type { HttpResponse } from '../model/observation.js';
 import { shortened } from '../model/shortened.js';
 import { responseView } from './http-response.js';
 
-/** So much of the beginning and of the end of a long error is kept. */
-const [HEAD, TAIL] = [300, 200];
-/** More than the markup before the first words of any page. */
-const MAX_READ = 200_000;
+/** A long error is shortened to this many characters from its beginning and its end. */
+const HEAD_LENGTH = 300;
+const TAIL_LENGTH = 200;
+/** Only this much of a body is read. It is more than the markup before the first text of any page. */
+const MAX_READ_LENGTH = 200_000;
 
-/** Where JSON keeps what went wrong: nodes say `detail` or `error`, providers `error.message`. */
+/** Extracts the message of a JSON error. Nodes put it in `detail` or `error`, and providers in `error.message`. */
 const jsonError = z.union([
   z.looseObject({ detail: z.string() }).transform(({ detail }) => detail),
   z.looseObject({ error: z.string() }).transform(({ error }) => error),
   z.looseObject({ error: z.looseObject({ message: z.string() }) }).transform(({ error }) => error.message),
 ]);
 
-/** What a page, a JSON error or a text says, without its markup. */
+/** Returns the message of a response on one line: the title of a page, the text of a JSON error, or the body without markup. */
 export function wordsIn(http: HttpResponse): string {
   const [, title] = /<title>([^<]+)<\/title>/i.exec(http.body) ?? [];
-  const text = title ?? jsonError.safeParse(responseView(http).json).data ?? http.body.slice(0, MAX_READ).replace(/<[^<>]*>/g, ' ');
-  return shortened(text.slice(0, MAX_READ).replace(/\s+/g, ' ').trim(), HEAD + TAIL, HEAD);
+  const text = title ?? jsonError.safeParse(responseView(http).json).data ?? http.body.slice(0, MAX_READ_LENGTH).replace(/<[^<>]*>/g, ' ');
+  const line = text.slice(0, MAX_READ_LENGTH).replace(/\s+/g, ' ').trim();
+  return shortened(line, HEAD_LENGTH + TAIL_LENGTH, HEAD_LENGTH);
 }

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 
 /*
- * Shapes of a node's answers: strict on what a check judges by, open to any further key, as releases add some.
+ * The schemas of a node's responses. They are strict about the fields that checks evaluate, and allow other fields, because releases add some.
  * Measured on 0.99.87; docs/internals/aisbf 1.3 (status), 1.4 (listings), 1.6 (chat and its errors), 1.7 (all providers failed).
  */
 
 const name = z.string().min(1);
-const whole = z.int().nonnegative();
+const nonNegativeInt = z.int().nonnegative();
 
 export const rootSchema = z.looseObject({
   message: z.literal('AI Proxy Server is running'),
@@ -21,7 +21,7 @@ export const versionSchema = z.looseObject({ version: name });
 
 export const modelsSchema = z.looseObject({
   object: z.literal('list'),
-  data: z.array(z.looseObject({ id: name, object: z.literal('model'), created: whole, owned_by: z.string() })),
+  data: z.array(z.looseObject({ id: name, object: z.literal('model'), created: nonNegativeInt, owned_by: z.string() })),
 });
 
 export const providersSchema = z.looseObject({
@@ -61,13 +61,13 @@ const contentSchema = z.union([z.string(), z.array(z.looseObject({ type: z.strin
 export type Content = z.output<typeof contentSchema>;
 
 const completionChoice = z.looseObject({
-  index: whole.nullish(),
+  index: nonNegativeInt.nullish(),
   message: z.looseObject({ role: z.literal('assistant').nullish(), content: contentSchema }),
   finish_reason: z.string().nullish(),
 });
 
 /**
- * A whole completion. The official OpenAI SDK does not validate responses and providers leave fields out, so only `choices` is required.
+ * A completion that is not streamed. The official OpenAI SDK does not validate responses and providers omit fields, so only `choices` is required.
  * A failure that AISBF formats as a completion (`aisbf_error`) does not match.
  */
 export const chatSchema = z.looseObject({
@@ -92,14 +92,14 @@ export const chunkSchema = z.looseObject({
   usage: usageSchema.nullish(),
 });
 
-/** What a rotation answers when no member did: a made-up completion, status 429 (200 where `notifyerrors` is on). */
+/** The response of a rotation whose members all failed. It looks like a completion, and has status 429 (200 with `notifyerrors`). */
 export const allProvidersFailedSchema = z.looseObject({
   id: name,
   object: z.literal('chat.completion'),
   choices: z.array(z.looseObject({ message: z.looseObject({ content: z.string() }) })).min(1),
   aisbf_error: z.literal(true),
   rotation_id: name,
-  attempted_count: whole.optional(),
+  attempted_count: nonNegativeInt.optional(),
   error_details: z.array(z.string()),
 });
 
@@ -120,7 +120,7 @@ export const validationErrorSchema = z.looseObject({
   detail: z.array(z.looseObject({ type: name, loc: z.array(z.union([z.string(), z.number()])), msg: name })).min(1),
 });
 
-/** Names that a route's expectation may use. */
+/** The schema names that an expectation of a route may use. */
 export const judgedSchemaNames = [
   'chat',
   'all-providers-failed',

@@ -1,8 +1,8 @@
 import type { Observation } from '../model/observation.js';
 
 /**
- * Whether built-in checks and rules may draw conclusions from an observation. A spec can ask for anything, so its errors say nothing
- * about the cluster. Its completed and lost chats do count: they explain why a node kept other requests waiting.
+ * Whether built-in checks and rules may draw conclusions from an observation. A user's spec can send any request, so its errors say nothing
+ * about the cluster. Its chats do count if they completed or got no response, because they can explain why other requests to a node were slow.
  */
 export function isGeneralEvidence({ question, outcome }: Observation): boolean {
   if (question.step === undefined) return true;

@@ -1,4 +1,4 @@
-/** Errors of MySQL and Redis in the words of the Python clients of a node, which passes some on as the `detail` of a 500. */
+// These patterns match the errors of a node's Python clients for MySQL and Redis. The node returns some of them as the `detail` of a 500.
 
 /** mysql-connector-python: `1142 (42000): SELECT command denied ...`. */
 const MYSQL = /^(\d{4}) \([0-9A-Z]{5}\): /;
@@ -7,7 +7,7 @@ const REDIS = /^Error -?\d+ connecting to \S+:\d+\. |^(OOM|MISCONF|NOAUTH|NOPERM
 
 export const STORE_ERROR = new RegExp(`${MYSQL.source}|${REDIS.source}`);
 
-export function mysqlErrorNumberIn(words: string): number | undefined {
-  const [, number] = MYSQL.exec(words) ?? [];
+export function mysqlErrorNumberIn(message: string): number | undefined {
+  const [, number] = MYSQL.exec(message) ?? [];
   return number === undefined ? undefined : Number(number);
 }

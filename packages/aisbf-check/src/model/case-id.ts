@@ -1,20 +1,23 @@
 import type { TestCase } from './test-case.js';
 
-/** `check/node/identity/route/entry/part`, percent-encoded, `-` where absent; `/vantage` after it where there are several. No ports, no counts. */
+/**
+ * The id of a test case: `check/node/identity/route/entry/part`. Each field is percent-encoded, and `-` stands for a missing one. A record
+ * with several vantage points appends `/vantage`. The id contains no ports or counts, so it is the same in every run.
+ */
 export type CaseId = string;
 
-/** Most names need no encoding, and to look takes a fraction of the time. */
-const PLAIN = /^\w[\w.-]*$/;
+/** Most names need no encoding, and this test is much faster than encoding them. */
+const NEEDS_NO_ENCODING = /^\w[\w.-]*$/;
 
-function field(value: string | undefined): string {
+function encodeField(value: string | undefined): string {
   if (value === undefined) return '-';
-  if (PLAIN.test(value)) return value;
+  if (NEEDS_NO_ENCODING.test(value)) return value;
   return value === '-' ? '%2D' : encodeURIComponent(value);
 }
 
-/** The stable name of a test case: Vitest test name, Allure history id, JUnit name. */
+/** Returns the stable id of a test case, which serves as its Vitest test name, Allure history id and JUnit name. */
 export function caseId({ check, node, identity, route, entry, part, vantage }: TestCase): CaseId {
-  const fields = [field(check), field(node), field(identity), field(route), field(entry), field(part)];
-  if (vantage !== undefined) fields.push(field(vantage));
+  const fields = [encodeField(check), encodeField(node), encodeField(identity), encodeField(route), encodeField(entry), encodeField(part)];
+  if (vantage !== undefined) fields.push(encodeField(vantage));
   return fields.join('/');
 }

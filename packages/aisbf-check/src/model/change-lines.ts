@@ -1,18 +1,23 @@
 import type { ClusterChange } from './finding.js';
 
-/** `between 02:00 and 14:10 UTC`: with dates if they differ, and with seconds within one minute. */
+/** The lengths of `2026-01-31`, `2026-01-31T14:10` and `2026-01-31T14:10:05`. */
+const ISO_LENGTH = { date: 10, minute: 16, second: 19 };
+
+/** Formats when a change happened: `between 02:00 and 14:10 UTC`. It adds the dates if they differ, and the seconds if the minutes are equal. */
 export function periodOf({ since, seen }: Pick<ClusterChange, 'since' | 'seen'>): string {
-  const share = (length: number): boolean => since.slice(0, length) === seen.slice(0, length);
-  const time = (iso: string): string => iso.slice(share(10) ? 11 : 0, share(16) ? 19 : 16).replace('T', ' ');
-  return `between ${time(since)} and ${time(seen)} UTC`;
+  const areEqualUpTo = (length: number): boolean => since.slice(0, length) === seen.slice(0, length);
+  const start = areEqualUpTo(ISO_LENGTH.date) ? ISO_LENGTH.date + 1 : 0;
+  const end = areEqualUpTo(ISO_LENGTH.minute) ? ISO_LENGTH.second : ISO_LENGTH.minute;
+  const format = (iso: string): string => iso.slice(start, end).replace('T', ' ');
+  return `between ${format(since)} and ${format(seen)} UTC`;
 }
 
 const MAX_LINES = 3;
 
-/** The changes of a finding as every report and message words them. */
+/** Formats the cluster changes that belong to a finding, one per line. Consecutive changes of the same period name it only once. */
 export function changeLines(changes: readonly ClusterChange[] = []): readonly string[] {
   const lines = changes
     .slice(0, MAX_LINES)
-    .map((change, at) => (change.since === changes[at - 1]?.since ? change.text : `${periodOf(change)}: ${change.text}`));
+    .map((change, index) => (change.since === changes[index - 1]?.since ? change.text : `${periodOf(change)}: ${change.text}`));
   return changes.length > MAX_LINES ? [...lines, `and ${changes.length - MAX_LINES} more: aisbf-check changes`] : lines;
 }

@@ -54,7 +54,7 @@ export interface ConfigurationSnapshot {
   readonly at: string;
   /** The ids of the nodes that are not drained. */
   readonly nodes: readonly string[];
-  /** What the cluster file declares of the things that topics need. */
+  /** Which prerequisites of the topics the cluster file declares: a global token, and a MySQL connection. */
   readonly declares: readonly ('global' | 'mysql')[];
   /** A topic that could not be read is absent. */
   readonly topics: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
@@ -75,7 +75,7 @@ export interface ComparedClusters {
   readonly notes: readonly string[];
 }
 
-/** Identifies one difference exactly. `from` is the reference's value, `to` the candidate's; a cluster that lacks the thing has none. */
+/** Identifies one difference exactly. `from` is the reference's value and `to` the candidate's. Each is absent if that cluster lacks the item. */
 export interface DifferenceKey {
   readonly topic: ComparedTopic;
   readonly name?: string;

@@ -1,5 +1,5 @@
-/** What a probe may do to the cluster: only look, write rows that are removed again, or cause completions that cost. */
+/** The side effect of a probe: `read` has none, `mutates` writes test data that is cleaned up later, and `spends` causes paid completions. */
 export type Effect = 'read' | 'mutates' | 'spends';
 
-/** What a person may allow beyond reading; `harm` lifts the rule that a failing provider is not asked again. */
+/** A permission that the user can grant. `harm` allows further requests to a failing provider, although they may put it into cooldown. */
 export type Allowance = 'mutates' | 'spends' | 'harm';

@@ -2,12 +2,15 @@ import type { PatternName } from './pattern-name.js';
 import type { Reprieve } from './reprieve.js';
 import type { Layer, Severity } from './test-case.js';
 
+/** The typical symptom of a broken cluster that a finding belongs to. */
 export type Symptom =
   | 'every-other-request-fails'
   | 'change-not-visible'
   | 'stale-or-cross-environment-cache'
   | 'token-works-here-not-there';
+/** The area in which a finding must be fixed. `harness` is the set-up of aisbf-check itself. */
 export type Fix = 'infrastructure' | 'route-policy' | 'credentials' | 'harness';
+/** The kinds of suspect. `entry` is direct or through the balancer, and `vantage` is the location that probes were sent from. */
 export type FactorName =
   | 'node'
   | 'identity'
@@ -20,50 +23,58 @@ export type FactorName =
   | 'setting'
   | 'spec'
   | 'everything';
+/**
+ * How clearly the failures point to the suspects. `aliased` and `ambiguous` mean that other suspects fit the data too (see `rivals`),
+ * `everything` that the failures are not limited to any component, and `unattributed` that no explanation was found.
+ */
 export type AttributionKind = 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
 
+/** A component that may have caused the failures, such as `{ factor: 'node', level: 'aisbf-2' }`. */
 export interface Suspect {
   readonly factor: FactorName;
+  /** The name of the node, route, provider or other component. */
   readonly level: string;
 }
 
-/** Always counts: cells that the suspect takes part in, and those that it does not. */
+/** Counts the failed test cases that involve the suspects (`inside`) and those that do not (`outside`). `of` is the total of each group. */
 export interface Evidence {
   readonly inside: { readonly failed: number; readonly of: number };
   readonly outside: { readonly failed: number; readonly of: number };
   readonly facts: readonly string[];
 }
 
-/** Why a finding is tolerated, and how long still: 0 on the last day. */
+/** Why a finding is tolerated, and for how long. */
 export interface Waived extends Reprieve {
+  /** The days until the waiver expires. It is 0 on the last day. */
   readonly daysLeft?: number;
-  /** The earlier run that has the same finding, where that is why. */
+  /** Names the baseline run, if the finding is tolerated because that run had it too. */
   readonly baseline?: string;
 }
 
 /** A difference in the cluster between two runs. */
 export interface ClusterChange {
-  /** What it is about: `release`, `rotations`, `certificate`. */
+  /** The kind of change, such as `release`, `rotations` or `certificate`. */
   readonly topic: string;
-  /** What changed: one component, or several nodes that changed alike. */
+  /** The component that changed, or several nodes that changed in the same way. */
   readonly components: readonly Suspect[];
-  /** What else it concerns: the provider of a member, the routes over a rotation. */
+  /** Other affected components, such as the provider of a changed rotation member, or the routes that use a changed rotation. */
   readonly touches: readonly Suspect[];
-  /** `aisbf-3 runs 0.99.92 (was 0.99.87)`. */
+  /** The change in words, such as `aisbf-3 runs 0.99.92 (was 0.99.87)`. */
   readonly text: string;
-  /** Start of the last run that saw it otherwise, ISO 8601. */
+  /** The start of the last run that saw the old state, in ISO 8601. */
   readonly since: string;
-  /** Start of the first run that saw it so. */
+  /** The start of the first run that saw the new state, in ISO 8601. */
   readonly seen: string;
 }
 
-/** A cause that would give what the run saw, and that the run could neither prove nor rule out. */
+/** A cause that would explain the observations, but that the run could neither prove nor rule out. */
 export interface LikelyCause {
   readonly cause: string;
-  /** The command or log line that tells it from the other causes. */
+  /** The command or log line that distinguishes this cause from the others. */
   readonly check: string;
 }
 
+/** One diagnosed problem of the cluster, with its suspects, its evidence and the next steps. */
 export interface Finding {
   readonly id: string;
   /** What the run saw, in one sentence that names the suspect. It states a cause only if the run proved it. */
@@ -72,24 +83,27 @@ export interface Finding {
   readonly symptom: Symptom | null;
   readonly layer: Layer | null;
   readonly fix: Fix | null;
+  /** The suspects. */
   readonly culprits: readonly Suspect[];
-  /** Of a finding without suspects: what tells it from others with its id. */
+  /** Distinguishes a finding without suspects from other findings with the same id. */
   readonly about?: string;
-  /** Which requests of the suspects fail or come late. Absent: the finding is about a setting or content, or too few requests show it. */
+  /** Which requests to the suspects fail or are slow. It is absent for findings about a setting or content, and if there are too few requests. */
   readonly pattern?: PatternName;
   readonly evidence: Evidence;
   /** Up to three causes, the most likely first. It is left out if the title states the cause. */
   readonly likely?: readonly LikelyCause[];
+  /** What an operator should inspect first. */
   readonly firstCheck: string;
   /** The command to run next. */
   readonly next: string;
-  /** Ids of the checks with cells it explains. */
+  /** The ids of the checks whose test cases this finding explains. */
   readonly checks: readonly string[];
   /** The names of the specs that it explains. It is left out if there are none. */
   readonly specs?: readonly string[];
   readonly attribution: AttributionKind;
+  /** Other sets of suspects that would explain the failures too. */
   readonly rivals: readonly (readonly Suspect[])[];
   readonly waived: Waived | null;
-  /** Changes since the last green run that touch its suspects. Absent: there is none, or no such run. */
+  /** The changes since the last green run that affect the suspects. It is absent if there are none, or if there is no such run. */
   readonly changes?: readonly ClusterChange[];
 }

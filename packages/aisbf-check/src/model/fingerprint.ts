@@ -1,12 +1,12 @@
 import type { Finding } from './finding.js';
 
-/** Suspects in words that are equal for equal ones, whatever their order. */
+/** Returns a text that identifies a set of suspects, regardless of their order. */
 export const suspectsName = (suspects: readonly { readonly factor: string; readonly level: string }[]): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
     .toSorted()
     .join();
 
-/** Equal for the same finding with the same suspects, whatever the counts. */
+/** Returns a text that identifies a finding across runs. It depends on the id and the suspects, but not on the evidence. */
 export const fingerprintOf = ({ id, culprits, about }: Pick<Finding, 'id' | 'culprits' | 'about'>): string =>
   `${id}: ${about ?? suspectsName(culprits)}`;

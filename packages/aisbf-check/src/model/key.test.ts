@@ -29,10 +29,10 @@ const parts: readonly KeyParts[] = DESTINATIONS.flatMap((to) =>
   BEARERS.flatMap((bearer) => EXTRAS.map((extra) => ({ path: '/health', method: 'GET', to, bearer, ...extra }))),
 );
 
-test('the key ends in the digest of the stable JSON of all parts, in whatever order they were written: records of before are judged by it', () => {
+test('the key ends with the hash of all parts, regardless of their order, as stored records expect', () => {
   for (const one of parts) expect(requestKey(one)).toMatch(new RegExp(`#${digest(one)}$`));
 });
 
-test('questions that differ in anything have different keys', () => {
+test('requests that differ in any part have different keys', () => {
   expect(new Set(parts.map(requestKey)).size).toBe(parts.length);
 });

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import stringify from 'fast-json-stable-stringify';
 import type { Bearer, Destination } from './probe-request.js';
 
-/** What makes a request the request it is. Two with equal parts are asked once. */
+/** The fields that identify an HTTP request. Requests with equal parts get the same key, and are sent only once. */
 export interface KeyParts {
   readonly to: Destination;
   readonly bearer: Bearer;
@@ -13,20 +13,21 @@ export interface KeyParts {
   readonly jar?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly fresh?: boolean;
-  /** Tells apart requests that are meant to be asked several times. */
+  /** Distinguishes otherwise equal requests that must each be sent. */
   readonly nth?: number | string;
 }
 
-const digestOf = (text: string, length = 12): string => hash('sha256', text, 'hex').slice(0, length);
+const hashText = (text: string, length = 12): string => hash('sha256', text, 'hex').slice(0, length);
 
-/** First hexadecimal digits of the SHA-256 of a value's stable JSON. */
-export const digest = (value: unknown, length?: number): string => digestOf(stringify(value), length);
+/** Returns the first hexadecimal digits of the SHA-256 of a value, serialised as JSON with sorted keys. */
+export const digest = (value: unknown, length?: number): string => hashText(stringify(value), length);
 
-/** `aisbf-1`, `balancer`, `neighbour:staging`: a destination in words. */
+/** Returns the name of a destination, such as `aisbf-1`, `balancer` or `neighbour:staging`. */
 export function destinationName(to: Destination): string {
   return to.kind === 'node' ? to.id : to.kind === 'balancer' ? 'balancer' : `neighbour:${to.name}`;
 }
 
+/** These names are part of the keys in stored records, so they must not be reworded. */
 function bearerName(bearer: Bearer): string {
   switch (bearer.kind) {
     case 'none':
@@ -44,21 +45,21 @@ function bearerName(bearer: Bearer): string {
   }
 }
 
-/** Of what has neither body nor form nor headers: its stable JSON, without sorting names that are known. There are thousands of them. */
-function bareText({ to, bearer, method, path, jar, fresh, nth }: KeyParts): string {
-  const inOrder = <T extends Destination | Bearer>(named: T) => ({
+/** Serialises a request without body, form or headers. A run has thousands of them, so the keys are written in order and not sorted. */
+function stringifyBareRequest({ to, bearer, method, path, jar, fresh, nth }: KeyParts): string {
+  const withSortedKeys = <T extends Destination | Bearer>(named: T) => ({
     id: 'id' in named ? named.id : undefined,
     kind: named.kind,
     name: 'name' in named ? named.name : undefined,
   });
-  return JSON.stringify({ bearer: inOrder(bearer), fresh, jar, method, nth, path, to: inOrder(to) });
+  return JSON.stringify({ bearer: withSortedKeys(bearer), fresh, jar, method, nth, path, to: withSortedKeys(to) });
 }
 
 const isBare = ({ body, form, headers }: KeyParts): boolean => body === undefined && form === undefined && headers === undefined;
 
-/** Readable in front, exact behind: the digest is taken over the stable JSON of all parts. */
+/** Returns the key of an HTTP request: a readable description, followed by a hash of all its parts that makes it unique. */
 export function requestKey(parts: KeyParts): string {
-  const as = parts.jar === undefined ? bearerName(parts.bearer) : parts.jar;
-  const exact = isBare(parts) ? digestOf(bareText(parts)) : digest(parts);
-  return `${parts.method} ${parts.path} of ${destinationName(parts.to)} as ${as} #${exact}`;
+  const caller = parts.jar === undefined ? bearerName(parts.bearer) : parts.jar;
+  const partsHash = isBare(parts) ? hashText(stringifyBareRequest(parts)) : digest(parts);
+  return `${parts.method} ${parts.path} of ${destinationName(parts.to)} as ${caller} #${partsHash}`;
 }

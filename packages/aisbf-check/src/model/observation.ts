@@ -1,6 +1,6 @@
 import type { ProbeRequest } from './probe-request.js';
 
-/** Why no answer came, as the runner saw it. The first group is the target's answer and is never retried. */
+/** Why a probe got no usable response. The classes up to `unreachable` describe the behaviour of an HTTP target, and are never retried. */
 export type ErrorClass =
   | 'refused'
   | 'reset'
@@ -14,53 +14,53 @@ export type ErrorClass =
   | 'too-large'
   | 'redirect'
   | 'unreachable'
-  /* no connection: refused, no such name, no way there */
+  /* MySQL or Redis refused the connection, its name does not resolve, or there is no route to it. */
   | 'store-refused'
-  /* the account or its password is not accepted */
+  /* The store rejected the credentials. */
   | 'store-rejected'
-  /* the account lacks a right */
+  /* The account lacks a permission. */
   | 'store-denied'
-  /* one side wants TLS that the other does not, or the handshake failed */
+  /* Only one side uses TLS, or the handshake failed. */
   | 'store-tls'
   | 'store-unknown-database'
-  /* it refuses for reasons of its own: loading, full */
+  /* The store is not ready, for example because it is loading or full. */
   | 'store-unready'
-  /* it takes no more connections, or no more of that account */
+  /* The store or the account has reached its connection limit. */
   | 'store-connection-limit'
-  /* the statement waited for a lock that somebody else holds */
+  /* The statement waited for a lock that another session holds. */
   | 'store-locked'
-  /* it answers, and takes no writes */
+  /* The store responds, but rejects writes. */
   | 'store-read-only'
   | 'store-timeout'
-  /* the statement or command itself failed */
+  /* The statement or command itself failed. */
   | 'store-error'
-  /* the declared proxy, before anything reached the target */
+  /* The proxy from the cluster file failed before anything reached the target. */
   | 'proxy'
-  /* our own fault: out of descriptors or local ports, name lookup failing for a moment */
+  /* The machine that sends the probes failed: it ran out of file descriptors or local ports, or a name lookup failed briefly. */
   | 'observer';
 
-/** What is wrong between us and the declared proxy, or between it and the target as it says. */
+/** What failed on the connection to the proxy from the cluster file, or between that proxy and the target according to the proxy. */
 export type ProxyTrouble = 'unreachable' | 'credentials' | 'denied' | 'target-unreachable' | 'failed';
 
 export interface HttpResponse {
   readonly kind: 'http';
   readonly status: number;
-  /** Lower-case names; token-bearing ones removed. */
+  /** The names are in lower case. Headers that carry tokens are removed. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Redacted, cut at the cap. */
+  /** The body with secrets redacted, truncated at the size limit. */
   readonly body: string;
   readonly truncated: boolean;
-  /** Of a long listing, of whose items only what checks read is in `body`: how long it was, and its SHA-256. */
+  /** The size and SHA-256 of the original body. It is set when `body` was reduced to the fields that checks read. */
   readonly whole?: { readonly bytes: number; readonly sha256: string };
-  /** True where the body broke off before its announced end. */
+  /** True if the body ended before its announced length. */
   readonly incomplete?: boolean;
-  /** True where the body is not encoded as its header says. */
+  /** True if the body could not be decoded according to its `Content-Encoding`. */
   readonly undecodable?: boolean;
-  /** Milliseconds to the response headers. */
+  /** The time until the response headers arrived. */
   readonly headersMs: number;
-  /** Of an event stream: when its pieces came, in milliseconds since it was sent; of very many the first ones and the last. */
+  /** When each part of an event stream arrived, measured from the request. A very long stream keeps only the first times and the last one. */
   readonly arrivalsMs?: readonly number[];
-  /** As the balancer's header names it, mapped to a node id where it can be. */
+  /** The upstream that the balancer's header names (`raw`), and the id of that node if it is known. */
   readonly servedBy?: { readonly raw: string; readonly node?: string };
 }
 
@@ -70,31 +70,31 @@ export interface SqlResponse {
   readonly kind: 'sql';
   readonly rows: readonly Row[];
   readonly affected?: number;
-  /** Milliseconds between statement and result, on a connection that stood. */
+  /** The time from the statement to its result, without the time to connect. */
   readonly tookMs?: number;
-  /** Where a connection had to be opened for it: how long that took. */
+  /** The time to connect, if the statement needed a new connection. */
   readonly connectMs?: number;
 }
 
-/** What became of small commands that were sent to a store during a run, one after the other. Times are milliseconds. */
+/** The results of a watch: small commands that are sent to a store one after the other, in the background of a run. */
 export interface StoreWatch {
-  /** How long it has been watched. */
+  /** How long the watch has been running. */
   readonly forMs: number;
   readonly replies: number;
   readonly medianMs: number;
-  /** Replies that took long: sent so long after the watch began, and for how much of it this process itself was blocked. */
+  /** The slow replies. `sentMs` counts from the start of the watch, and `blockedMs` is the part of the wait in which this process was blocked. */
   readonly late: readonly { readonly sentMs: number; readonly tookMs: number; readonly blockedMs: number }[];
-  /** The first of its round trips, where one failed or came late. */
+  /** The first round trips of the watch. They are kept only if one failed or was slow. */
   readonly looks?: readonly (readonly [sentMs: number, tookMs: number, kind: 'pings' | 'reads' | 'writes', failed: boolean])[];
-  /** How often it refused a connection or hung up, and what was said then. */
+  /** How often the store refused or closed a connection, and the error messages. */
   readonly lost: { readonly times: number; readonly words: readonly string[] };
-  /** Writes that were tried and refused, and the store's own words for it. */
+  /** How many writes were tried and refused, and the error messages. */
   readonly writes: { readonly tried: number; readonly refused: number; readonly words: readonly string[] };
   /** Commands that the account may not send. */
   readonly denied: readonly string[];
-  /** Canary keys that were written, and those that were gone before they expired: of the first ones, how long after they were written. */
+  /** How many canary keys were written, and how many vanished before they expired. `goneAfterMs` has the lifetimes of the first of those. */
   readonly canaries: { readonly written: number; readonly gone: number; readonly goneAfterMs: readonly number[] };
-  /** What the store says of itself, at the beginning and now; left out where the account may not ask. */
+  /** The statistics that the store reports, at the start of the watch and now. It is absent if the account may not read them. */
   readonly said?: { readonly before: Readonly<Record<string, string>>; readonly now: Readonly<Record<string, string>> };
 }
 
@@ -104,21 +104,21 @@ export interface RedisResponse {
   readonly idleSeconds?: number;
   readonly keys?: readonly string[];
   readonly counts?: Readonly<Record<string, number>>;
-  /** Keys that were not told apart. */
+  /** The number of keys that belong to no group of `counts`. */
   readonly others?: number;
-  /** Its clock, in milliseconds since the epoch. */
+  /** The clock of Redis, in milliseconds since 1970. */
   readonly timeMs?: number;
   readonly watch?: StoreWatch;
-  /** True where the sweep stopped at its bound. */
+  /** True if the scan stopped at its limit. */
   readonly truncated?: boolean;
 }
 
 export interface Certificate {
   readonly subject: string;
   readonly issuer: string;
-  /** As they stand in it: `DNS:ai.example`, `IP Address:10.0.0.1`. */
+  /** The subject alternative names, such as `DNS:ai.example` or `IP Address:10.0.0.1`. */
   readonly altNames: readonly string[];
-  /** ISO 8601. */
+  /** Both dates are in ISO 8601. */
   readonly validFrom: string;
   readonly validTo: string;
   /** SHA-256, in hexadecimal. */
@@ -127,54 +127,59 @@ export interface Certificate {
 
 export interface TlsResponse {
   readonly kind: 'tls';
-  /** As agreed on: `TLSv1.3`. */
+  /** The negotiated protocol, such as `TLSv1.3`. */
   readonly protocol: string;
-  /** The name that the certificate had to be for. */
+  /** The host name that the certificate must be valid for. */
   readonly serverName: string;
-  /** Its own certificate first, then those that vouch for it, as far as they were sent or are trusted here. */
+  /** The server's certificate, followed by the issuers that the server sent or that this machine trusts. */
   readonly chain: readonly Certificate[];
-  /** OpenSSL's name for why the chain is not trusted; absent: it is. */
+  /** OpenSSL's error code, if the chain is not trusted. */
   readonly untrusted?: string;
-  /** Why the certificate is not for that name; absent: it is. */
+  /** The error message, if the certificate is not valid for `serverName`. */
   readonly wrongName?: string;
   /** The server asked for a client certificate, which it may or may not require. */
   readonly asksForCertificate?: true;
 }
 
+/** The result of a `BracketRequest`, which reads a store before and after some HTTP requests. */
 export interface BracketResponse {
   readonly kind: 'bracket';
   readonly before: readonly Outcome[];
-  /** Keys of the stimuli; each has an observation of its own. */
+  /** The keys of those HTTP requests. Each has its own observation. */
   readonly stimuli: readonly string[];
-  /** `atMs`: when it came, on the clock of {@link Observation}. */
+  /** The reads that ran during the HTTP requests. `atMs` is when the result arrived, in milliseconds since the run began. */
   readonly meanwhile?: readonly { readonly outcome: Outcome; readonly satisfied: boolean; readonly atMs: number }[];
   readonly after: readonly { readonly outcome: Outcome; readonly satisfied: boolean; readonly waitedMs: number }[];
-  /** Rows that the teardown found and deleted: the control that they were still there. */
+  /** The number of rows that the teardown deleted. It proves that the test rows existed until the end. */
   readonly removed?: number;
-  /** Failures of setup or teardown, in words. */
+  /** The error messages of setup and teardown. */
   readonly problems: readonly string[];
 }
 
-/** One node (left out: the store itself) and one change. */
+/** The result of polling one node for one change. */
 export interface Watched {
+  /** It is absent if the store itself was polled. */
   readonly node?: string;
-  /** Milliseconds after the change: when the first answer that shows it was asked for, and when it came. Absent: none did. */
+  /** When the first poll that showed the change was sent and returned, measured from the change. It is absent if no poll showed it. */
   readonly shown?: { readonly askedMs: number; readonly cameMs: number };
-  /** How often it was asked, and how long after the change for the last time. */
+  /** The number of polls. */
   readonly asked: number;
+  /** When the last poll was sent, measured from the change. */
   readonly lastMs: number;
 }
 
+/** The result of a `ConvergenceRequest`, which makes changes and polls the nodes until they show them. */
 export interface ConvergenceResponse {
   readonly kind: 'convergence';
-  /** As far as it came: the first that could not be made is the last. */
+  /** `made` is the outcome of the request that made the change. The list ends at the first change that failed. */
   readonly changes: readonly { readonly name: string; readonly made: Outcome; readonly watched: readonly Watched[] }[];
-  /** Failures of teardown, in words. */
+  /** The error messages of the teardown. */
   readonly problems: readonly string[];
 }
 
 export type Response = HttpResponse | SqlResponse | RedisResponse | TlsResponse | BracketResponse | ConvergenceResponse;
 
+/** Why a probe was not sent. `not-asked` means that the run never requested it, so the record lacks it. */
 export type WithheldBecause =
   | 'would-trip-cooldown'
   | 'effect-not-allowed'
@@ -184,63 +189,64 @@ export type WithheldBecause =
   | 'known-slow'
   | 'not-asked';
 
+/** The result of a probe: it got a response (`answered`), failed without one (`unanswered`), or was not sent (`withheld`). */
 export type Outcome =
   | { readonly kind: 'answered'; readonly answer: Response }
   | {
       readonly kind: 'unanswered';
       readonly class: ErrorClass;
       readonly message: string;
-      /** Of MySQL: the server's own. */
+      /** The error number that MySQL returned. */
       readonly errorNumber?: number;
-      /** Of a store: the key of the cluster file that it was reached by, such as `mysql.writeUrl`. */
+      /** For a store: the key of the cluster file that holds its URL, such as `mysql.writeUrl`. */
       readonly setting?: string;
-      /** Of the class `proxy`: which one, without credentials, and what it lacks. */
+      /** For the class `proxy`: the URL of the proxy without credentials, and what failed. */
       readonly proxy?: { readonly url: string; readonly trouble: ProxyTrouble };
     }
-  /** Not sent at all. */
   | { readonly kind: 'withheld'; readonly because: WithheldBecause; readonly detail: string };
 
-/** What a request waited for before it was sent, in milliseconds. */
+/** How long a request was queued before it was sent, by reason. */
 export interface Waited {
-  /** Others that must come before it. */
+  /** The wait for requests of earlier phases. */
   readonly phaseMs: number;
-  /** Others that must not be under way beside it. */
+  /** The wait for requests that must not run at the same time. */
   readonly lockMs: number;
-  /** Its turn among as many as may be under way at once. */
+  /** The wait for a free slot under the concurrency limit. */
   readonly limitMs: number;
 }
 
 /** What it took to get a request past a firewall or a rate limit. */
 export interface Admission {
-  /** Sent in place of our own, which that place refuses. */
+  /** The user agent that was sent because the target rejects the default one. */
   readonly userAgent?: string;
-  /** It was refused as one too many so many times, and sent again later. */
+  /** The request was rate-limited `times` times, and retried after a wait. */
   readonly limited?: { readonly status: number; readonly by: 'node' | 'gateway'; readonly times: number };
 }
 
-/** A `GET /` that was sent to a node while a chat there was slow. It needs no store and no provider, so only a node that stands still delays it. */
+/** A `GET /` that was sent to a node during a slow chat. It needs no store and no provider, so it is slow only if the whole node is blocked. */
 export interface SideProbe {
-  /** When it was sent, on the clock of {@link Observation}. */
+  /** When it was sent, in milliseconds since the run began. */
   readonly atMs: number;
   /** How long it waited: for its response, or until the chat ended. */
   readonly waitedMs: number;
 }
 
-/** One request and what came of it. Never holds a token. */
+/** One probe with its outcome and timing, as the run record stores it. It never contains a token. */
 export interface Observation {
+  /** The probe. */
   readonly question: ProbeRequest;
   readonly outcome: Outcome;
   readonly attempt: number;
   readonly round: number;
-  /** Sent with the last attempt (W3C Trace Context), so that the request is found in a node's log. The trace is the run's. */
+  /** The W3C Trace Context header of the last attempt, for finding the request in a node's log. All requests of a run share one trace. */
   readonly traceparent?: string;
-  /** Left out: it was sent as soon as a test case wanted to know. */
+  /** It is absent if the request was sent without being queued. */
   readonly waited?: Waited;
   readonly admission?: Admission;
   readonly sideProbe?: SideProbe;
-  /** Wall clock, ISO 8601. */
+  /** When the request was sent, in ISO 8601. */
   readonly at: string;
-  /** Monotonic milliseconds since the run began. */
+  /** When the request was sent, in milliseconds since the run began, on a monotonic clock. */
   readonly atMs: number;
   readonly durationMs: number;
 }

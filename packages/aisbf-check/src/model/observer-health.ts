@@ -1,20 +1,20 @@
-/** How the machine that sent the probes was doing meanwhile. What a system does not tell is absent. */
+/** The health of the observer, the machine that sent the probes, during a run. Values that its operating system does not report are absent. */
 export interface ObserverHealth {
-  /** How late timers of this process were. */
+  /** The event loop delay of this process. */
   readonly loopDelayMs: { readonly p50: number; readonly p99: number; readonly max: number };
   readonly cores: number;
-  /** Processor time of this process; absent in records of earlier versions. */
+  /** The CPU time of this process. Records of earlier versions lack it. */
   readonly cpuMs?: number;
-  /** Load of the last minute, when the run ended. */
+  /** The 1-minute load average at the end of the run. */
   readonly load?: number;
-  /** Share of the run in which this process had work and no processor. */
+  /** The share of the run in which this process was runnable but waited for a CPU. */
   readonly waitingShare?: number;
-  /** Share of processor time that the host gave to others. */
+  /** The share of CPU time that the hypervisor gave to other machines (steal time). */
   readonly stolenShare?: number;
   /** Attempts that failed on this machine: no descriptors, ports or memory left, or a name lookup that failed for a moment. */
   readonly ownFailures: number;
   /** Connections that were reset, closed early or timed out. */
   readonly lostConnections: number;
-  /** When this process was too slow to trust its own times: from and to, in milliseconds since the run began. */
+  /** The periods in which this process was too slow for reliable timings, as start and end in milliseconds since the run began. */
   readonly starved: readonly (readonly [number, number])[];
 }

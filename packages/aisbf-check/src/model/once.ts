@@ -1,11 +1,11 @@
-/** `make` of an object that never changes, worked out once. */
-export function oncePer<O extends object, T>(make: (object: O) => T): (object: O) => T {
-  const made = new WeakMap<O, { readonly value: T }>();
+/** Memoises a function of one immutable object. A cached result is freed together with its object. */
+export function oncePer<O extends object, T>(compute: (object: O) => T): (object: O) => T {
+  const cache = new WeakMap<O, { readonly value: T }>();
   return (object) => {
-    const known = made.get(object);
-    if (known !== undefined) return known.value;
-    const value = make(object);
-    made.set(object, { value });
+    const cached = cache.get(object);
+    if (cached !== undefined) return cached.value;
+    const value = compute(object);
+    cache.set(object, { value });
     return value;
   };
 }

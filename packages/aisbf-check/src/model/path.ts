@@ -1,7 +1,7 @@
 import type { HttpResponse } from './observation.js';
 import type { Destination, HttpRequest, ProbeRequest } from './probe-request.js';
 
-/** Something that a request meets. */
+/** A part of the cluster that a request passes through. A `neighbour` is a node of another environment, and a `store` is MySQL or Redis. */
 export interface Component {
   readonly kind: 'balancer' | 'node' | 'neighbour' | 'store' | 'provider';
   readonly id: string;
@@ -10,9 +10,12 @@ export interface Component {
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 const REDIS: Component = { kind: 'store', id: 'redis' };
 
-const componentOf = (to: Destination): Component => ({ kind: to.kind, id: 'id' in to ? to.id : 'name' in to ? to.name : to.kind });
+function componentOf(destination: Destination): Component {
+  if (destination.kind === 'balancer') return { kind: 'balancer', id: 'balancer' };
+  return { kind: destination.kind, id: destination.kind === 'node' ? destination.id : destination.name };
+}
 
-/** A node looks up a token that is in none of its files, and whoever logs in. */
+/** A node queries MySQL for a token that is not in its configuration files, and for a login. An object in a form stands for a password. */
 const needsDatabase = ({ bearer, form = {} }: HttpRequest): boolean =>
   bearer.kind === 'wrong' || bearer.kind === 'ephemeral' || Object.values(form).some((value) => typeof value === 'object');
 
@@ -26,7 +29,7 @@ function httpPath(request: HttpRequest, servedBy: string | undefined): readonly 
   ];
 }
 
-/** The components on the path of a request, nearest first, as far as the request and its response show them. */
+/** Returns the components that a request passes through, nearest first, as far as the request and its response reveal them. */
 export function pathOf(request: ProbeRequest, http?: HttpResponse): readonly Component[] {
   switch (request.kind) {
     case 'http':

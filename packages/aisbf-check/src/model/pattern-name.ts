@@ -1,4 +1,4 @@
-/** What decides which requests of a component fail or come late. */
+/** The patterns that describe which requests to a component fail or are slow. docs/patterns.md explains each. */
 export const PATTERN_NAMES = [
   'always',
   'some',

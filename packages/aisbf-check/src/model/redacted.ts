@@ -1,4 +1,4 @@
-/** What stands in place of a secret that a node returned. Equal secrets get equal digests, but only within one run. */
+/** Returns the placeholder for a secret that a node returned. Equal secrets get equal digests, but only within one run. */
 export const redactedAs = (digest: string): string => `[redacted:${digest}]`;
 
 /** Source of a regular expression that matches {@link redactedAs}. In an export the digest is a numbered word such as `x12`. */

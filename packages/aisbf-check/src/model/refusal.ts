@@ -1,4 +1,4 @@
-/** Why a node refused a caller, from the contract's own wording. */
+/** Why a node rejected a caller. Each value stands for an error message of AISBF (see contracts/refusals.ts). */
 export type Refusal =
   | 'missing-authorization'
   | 'unknown-token'

@@ -1,4 +1,4 @@
-/** Why and until when something known to be wrong is tolerated. `expires` is a date (YYYY-MM-DD), the last day it holds. */
+/** Why and until when a known problem is tolerated. `expires` is the last day on which it is, as YYYY-MM-DD. */
 export interface Reprieve {
   readonly reason: string;
   readonly link?: string;

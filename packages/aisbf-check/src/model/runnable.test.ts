@@ -17,7 +17,7 @@ test.each<readonly [string, Partial<Start>, boolean]>([
   ['installed for everybody', { program: '/usr/local/bin/aisbf-check', code: '/usr/local/lib/node_modules/aisbf-check/dist' }, false],
   ['in the repository', { program: '/src/packages/aisbf-check/bin/aisbf-check.js', code: '/src/packages/aisbf-check/dist' }, false],
   ['as a library of a test suite', { program: `${project}/vitest/vitest.mjs` }, true],
-])('started %s', (_how, start, needs) => {
+])('detects whether npx is needed when started %s', (_how, start, needs) => {
   expect(needsNpx({ ...npx, ...start })).toBe(needs);
 });
 
@@ -27,7 +27,7 @@ test.each([
   ['    aisbf-check lab --fault x -- aisbf-check diagnose', '    npx --no-install aisbf-check lab --fault x -- aisbf-check diagnose'],
   ['\u001b[2mexplain\u001b[22maisbf-check explain x', '\u001b[2mexplain\u001b[22mnpx --no-install aisbf-check explain x'],
   ['Please see aisbf-check --help.', 'Please see npx --no-install aisbf-check --help.'],
-])('%s is shown as it runs, and stays so', (text, shown) => {
+])('adds npx to %s, and only once', (text, shown) => {
   expect(runnableAs(text, npx)).toBe(shown);
   expect(runnableAs(shown, npx)).toBe(shown);
   expect(runnableAs(text, { ...npx, program: '/usr/bin/aisbf-check' })).toBe(text);
@@ -41,6 +41,6 @@ test.each([
   'aisbf-check diagnoses clusters',
   'the package aisbf-check-lab',
   'Usage: aisbf-check lab [options]',
-])('%s is no command to change', (text) => {
+])('leaves %s unchanged', (text) => {
   expect(runnableAs(text, npx)).toBe(text);
 });

@@ -1,13 +1,13 @@
 import { inspect } from 'node:util';
 
 /**
- * A value that must not appear in any artefact. It prints as its name, in JSON, in templates and under `util.inspect`;
- * only {@link Secret.reveal} gives the value, and only the probe calls it.
+ * A value that must not appear in any output. JSON, template strings and `util.inspect` show its name instead.
+ * Only {@link Secret.reveal} returns the value.
  */
 export class Secret {
   readonly #value: string;
 
-  /** @param name where the value came from, as a person would write it: an environment variable's name or a file's path */
+  /** @param name the source of the value: the name of an environment variable or the path of a file */
   constructor(
     readonly name: string,
     value: string,
@@ -15,7 +15,7 @@ export class Secret {
     this.#value = value;
   }
 
-  /** The value itself, for the one place that puts it on the wire. */
+  /** Returns the value itself. Never print or store the result. */
   reveal(): string {
     return this.#value;
   }

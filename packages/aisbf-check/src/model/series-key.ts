@@ -3,7 +3,10 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from './probe-r
 
 const keysOf = (requests: readonly ProbeRequest[]): readonly string[] => requests.map(({ key }) => key);
 
-/** The key of a stimulus between reads follows from the keys of all its parts but the reads beside it: what it does is the same without them. */
+/**
+ * Returns the key that identifies a bracket, a probe that reads a store before and after some HTTP requests. The key depends on the keys of
+ * its steps, except for the reads in `meanwhile`, which do not change its effect.
+ */
 export function bracketKey(
   title: string,
   { setup, before, stimuli, after, teardown }: Pick<BracketRequest, 'setup' | 'before' | 'stimuli' | 'after' | 'teardown'>,
@@ -12,11 +15,16 @@ export function bracketKey(
   return `${title} #${digest(parts.map(keysOf))}`;
 }
 
-/** That of changes and those who are to show them likewise. */
+/** Returns the key that identifies a convergence, a probe that makes changes and polls the nodes until they show them. */
 export function convergenceKey(
   title: string,
   { setup, changes, teardown }: Pick<ConvergenceRequest, 'setup' | 'changes' | 'teardown'>,
 ): string {
-  const made = changes.map(({ name, make, watchers, withinMs }) => [name, make.key, withinMs, keysOf(watchers.map(({ ask }) => ask))]);
-  return `${title} #${digest([keysOf(setup), made, keysOf(teardown)])}`;
+  const changeKeys = changes.map(({ name, make, watchers, withinMs }) => [
+    name,
+    make.key,
+    withinMs,
+    keysOf(watchers.map(({ ask }) => ask)),
+  ]);
+  return `${title} #${digest([keysOf(setup), changeKeys, keysOf(teardown)])}`;
 }

@@ -2,5 +2,5 @@ import type { Severity } from './test-case.js';
 
 const ASCENDING: readonly Severity[] = ['warning', 'error', 'critical'];
 
-/** How severe something is, as a number: the greater, the worse. */
+/** Returns a number for comparing severities. A higher number is more severe. */
 export const severityRank = (severity: Severity): number => ASCENDING.indexOf(severity);

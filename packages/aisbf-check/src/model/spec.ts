@@ -60,7 +60,7 @@ export type Assertion = Expected & { readonly at: SourceLocation };
 
 export interface ChatAction {
   readonly kind: 'chat';
-  /** In either grammar, as in `routes`. */
+  /** The model as in `routes`, with a slash or a colon: `rotation/quick` or `rotation:quick`. */
   readonly model: string;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };

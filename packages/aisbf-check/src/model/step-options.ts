@@ -9,7 +9,7 @@ export interface StepOptions {
   readonly exclusiveTest?: string;
   /** True if the request may fail at a provider on purpose. It waits for all other chats, which that failure would block. */
   readonly mayFailProvider?: true;
-  /** True if the spec limits its time. No chat of the run goes beside it, because a released node stands still during some of them. */
+  /** True if the spec has a latency limit. No other chat runs at the same time, because some chats block a whole released node. */
   readonly isTimed?: true;
   readonly timeoutMs?: number;
   /** The runner reads these values from the response and hides them before it records anything. */

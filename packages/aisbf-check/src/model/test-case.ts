@@ -1,14 +1,16 @@
 export type Layer = 'balancer' | 'node' | 'database' | 'cache' | 'auth' | 'provider' | 'route' | 'network';
 export type Severity = 'critical' | 'error' | 'warning';
 
-/** One thing to be judged: a node, an identity, a route, an entry, a part of the check's own, or several of them together. */
+/** The unit that gets one result: a check, applied to a combination of node, identity, route and entry. Fields that do not apply are absent. */
 export interface TestCase {
   readonly check: string;
   readonly node?: string;
   readonly identity?: string;
   readonly route?: string;
+  /** Whether requests go directly to the node or through the balancer. */
   readonly entry?: 'direct' | 'balancer';
+  /** A subdivision that the check defines, such as `read` or `write`. */
   readonly part?: string;
-  /** Of a record merged from several vantage points: the one it was probed from. */
+  /** The location that the probes were sent from, in a record that was merged from several locations. */
   readonly vantage?: string;
 }

@@ -1,58 +1,58 @@
 import type { WithheldBecause } from './observation.js';
 import type { Factors } from './probe-request.js';
 
-/** Worst first is the order of merging: fail > unknown > not-evaluated > pass. `not-applicable` has no effect on anything. */
+/** When results are merged, the worst status wins: fail > unknown (inconclusive) > not-evaluated > pass. `not-applicable` is ignored. */
 export type ResultStatus = 'pass' | 'fail' | 'unknown' | 'not-evaluated' | 'not-applicable';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 export type ResultData = { readonly [key: string]: Json | undefined };
 
-/** What a check says besides pass and fail: its own codes, and the data of its results. Declared by the check, read by whoever diagnoses. */
+/** The result codes and the result data that are specific to one check. The check declares them, and the diagnosis reads them. */
 export interface ResultKind {
   readonly code: string;
   readonly data: ResultData;
 }
 
-/** Codes that any check may give, because they follow from how a probe came out. */
+/** The result codes that any check may return, because they follow directly from the outcome of a probe. */
 export type ProbeCode =
   | 'ok'
-  /* no response at all; `class` is the error class */
+  /* No response arrived. `data.class` is the error class. */
   | 'no-answer'
-  /* it was ended there: it was too long, or had no end; `message` */
+  /* The response was aborted because it was too long or endless. See `data.message`. */
   | 'too-long'
-  /* the response is not what the contract's schema says */
+  /* The response does not match the contract's schema. */
   | 'garbage'
   | 'unexpected-status'
   | 'unexpected-content'
-  /* `refusal` */
+  /* The node rejected the caller. See `data.refusal`. */
   | 'refused'
-  /* as one request too many; `by` */
+  /* The request was rate-limited. See `data.by`. */
   | 'rate-limited'
   | 'query-failed'
   | 'store-unreachable'
-  /* the account of the cluster file is not let in, or may not do it; `class`, `setting` */
+  /* The store rejected the account from the cluster file, or denied it a permission. See `data.class` and `data.setting`. */
   | 'store-access'
-  /* nothing could be told */
+  /* The responses allow no conclusion. */
   | 'inconclusive'
   | 'observer-failed'
-  /* the declared proxy let nothing through, so nobody was asked; `proxy`, `trouble` */
+  /* The proxy from the cluster file failed, so the request did not reach its target. See `data.proxy` and `data.trouble`. */
   | 'proxy-failed'
   | 'withheld'
   | 'need-missing';
 
-/** Data that goes with these codes. */
+/** The result data that goes with a {@link ProbeCode}. */
 export type ProbeData = {
   /** Why no response came. */
   readonly class: string;
   readonly message: string;
-  /** Of a store: the key of the cluster file that it was reached by. */
+  /** For a store: the key of the cluster file that holds its URL. */
   readonly setting: string;
   readonly status: number;
   readonly expected: number | string;
   readonly refusal: string;
-  /** Who counts requests: this client's limit, or an upstream's. */
+  /** Whose rate limit was hit: the limit for this client, or that of an upstream. */
   readonly by: string;
-  /** Why nothing could be told, or no probe was sent. */
+  /** Why the result is inconclusive, or why no probe was sent. */
   readonly because: WithheldBecause | string;
   /** What is missing, in words. */
   readonly need: string;
@@ -64,27 +64,27 @@ export type ProbeData = {
   readonly trouble: string;
 };
 
-/** No codes and data beside those of any probe. */
+/** The kind of a result that has no check-specific codes or data. */
 export interface ProbeKind {
   readonly code: never;
   readonly data: Readonly<Record<never, never>>;
 }
 
-/** A result that any check may give: it has no codes and data but those of probes. */
+/** A result that any check may return. */
 export type ProbeResult = TestResult<ProbeKind>;
 
-/** What a check says of one cell. */
+/** The result of one test case. */
 export interface TestResult<K extends ResultKind = ResultKind> {
   readonly status: ResultStatus;
-  /** The machine-readable reason. Rules reason on this and on `data`, never on `reason`. */
+  /** The machine-readable reason. Diagnosis rules read this and `data`, never `reason`. */
   readonly code: K['code'] | ProbeCode;
   /** One sentence for a person, without secrets. */
   readonly reason: string;
-  /** Keys of the requests whose observations it was judged on, the decisive one first. */
+  /** The keys of the probes that the result is based on, the decisive one first. */
   readonly evidence: readonly string[];
   readonly data: Partial<K['data'] & ProbeData>;
-  /** True where it passed only after a retry. */
+  /** True if the test case passed only after a retry. */
   readonly flaky?: boolean;
-  /** What it depended on beyond the cell's own fields: provider, candidates. */
+  /** What the result depended on besides the fields of the test case, such as the provider. */
   readonly factors?: Factors;
 }

@@ -1,22 +1,25 @@
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { limitOf } from './split.js';
 
-/** Fewer failures show no order. */
+/** Fewer failures are not enough to show this pattern. */
 export const MIN_AFTER_IDLING = 3;
-/** No server closes an idle connection sooner. */
-const MIN_MS = 100;
+/** No server closes an idle connection sooner than this. */
+const MIN_IDLE_MS = 100;
 
-/** How long before each request the last one ended, or the one so many before it. */
-export const idleTimes = (own: readonly Sample[], back = 1): readonly number[] =>
-  own.map(({ fromMs }, at) => Math.max(0, fromMs - (own[at - back]?.toMs ?? fromMs)));
+/** Returns the idle time before each request: the time since the end of the request `lag` positions earlier. */
+export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[] =>
+  samples.map(({ fromMs }, index) => Math.max(0, fromMs - (samples[index - lag]?.toMs ?? fromMs)));
 
-/** Requests fail after a pause. A balancer keeps a connection for each upstream, and each is idle for a whole round. */
-export const afterIdling: FailurePattern = (own) => {
-  if (failuresIn(own).length < MIN_AFTER_IDLING) return undefined;
-  const rounds = [1, 2, 3, new Set(own.map(({ upstream }) => upstream)).size];
-  const [found] = rounds
-    .flatMap((back) => limitOf(own, idleTimes(own, back)) ?? [])
-    .filter(({ limit, share }) => limit >= MIN_MS && share >= 0.5)
+/**
+ * Detects requests that fail after an idle time, which points to closed keep-alive connections. A balancer rotates over one connection per
+ * upstream, so a connection's previous request may lie several positions back.
+ */
+export const afterIdling: FailurePattern = (samples) => {
+  if (failuresIn(samples).length < MIN_AFTER_IDLING) return undefined;
+  const lags = [1, 2, 3, new Set(samples.map(({ upstream }) => upstream)).size];
+  const [best] = lags
+    .flatMap((lag) => limitOf(samples, idleTimes(samples, lag)) ?? [])
+    .filter(({ limit, share }) => limit >= MIN_IDLE_MS && share >= 0.5)
     .toSorted((a, b) => a.logChance - b.logChance);
-  return found && { ...found, pattern: 'after-idling', detail: `they fail after a pause of at least ${Math.round(found.limit)} ms` };
+  return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

@@ -2,14 +2,14 @@ import { minBy } from 'es-toolkit';
 import { type FailurePattern, type Fit, failuresIn } from './sample.js';
 import { NEARLY_ALL, splitBy } from './split.js';
 
-/** What is requested decides. Where only a part of one kind fails, that is still `some`. */
-export const byKind: FailurePattern = (own) => {
-  const kinds = [...new Set(failuresIn(own).flatMap((one) => one.kinds))];
+/** Detects failures that are limited to one kind of request, such as writes. If only a part of that kind fails, the pattern is `some`. */
+export const byKind: FailurePattern = (samples) => {
+  const kinds = [...new Set(failuresIn(samples).flatMap((sample) => sample.kinds))];
   const fits = kinds.flatMap((kind): readonly Fit[] => {
-    const { share = 0, logChance } = splitBy(own, (one) => one.kinds.includes(kind), kinds.length) ?? {};
+    const { share = 0, logChance } = splitBy(samples, (sample) => sample.kinds.includes(kind), kinds.length) ?? {};
     if (logChance === undefined) return [];
-    if (share >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `${kind} fail, and others pass`, logChance }];
-    return [{ pattern: 'some', detail: `${Math.round(100 * share)} % of the ${kind} fail, and others pass`, logChance }];
+    if (share >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
+    return [{ pattern: 'some', detail: `namely ${Math.round(100 * share)} % of the ${kind}`, logChance }];
   });
   return minBy(fits, ({ logChance }) => logChance);
 };

@@ -3,40 +3,48 @@ import type { Span } from './moments.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 import { limitOf } from './split.js';
 
-/** How many others were under way at some time between the sending of each and its end. */
-function othersDuring(own: readonly Span[]): readonly number[] {
-  const begins = own.map(({ fromMs }) => fromMs).toSorted((a, b) => a - b);
-  const ends = own.map(({ toMs }) => toMs).toSorted((a, b) => a - b);
-  const upTo = (times: readonly number[], time: number, isWith: boolean): number => {
-    let [low, high] = [0, times.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const at = times[middle] ?? 0;
-      if (at < time || (isWith && at === time)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  return own.map(({ fromMs, toMs }) => upTo(begins, toMs, true) - upTo(ends, fromMs, false) - 1);
+/** Counts the leading items of a sorted list that meet a condition, by binary search. */
+function countLeading(sorted: readonly number[], meets: (value: number) => boolean): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (meets(sorted[middle] ?? 0)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
-/** How many others were being served when each was sent. */
-function servedBefore(own: readonly Sample[]): readonly number[] {
-  let endsMs: number[] = [];
-  return own.map(({ fromMs, toMs, failed }) => {
-    endsMs = endsMs.filter((ms) => ms > fromMs);
-    return failed ? endsMs.length : endsMs.push(toMs) - 1;
+/** Returns, for each request, how many other requests overlapped it in time. */
+function overlapCounts(spans: readonly Span[]): readonly number[] {
+  const starts = spans.map(({ fromMs }) => fromMs).toSorted((a, b) => a - b);
+  const ends = spans.map(({ toMs }) => toMs).toSorted((a, b) => a - b);
+  return spans.map(({ fromMs, toMs }) => {
+    const startedByItsEnd = countLeading(starts, (startMs) => startMs <= toMs);
+    const endedBeforeItsStart = countLeading(ends, (endMs) => endMs < fromMs);
+    return startedByItsEnd - endedBeforeItsStart - 1;
   });
 }
 
-/** Fewer may be chance, or the moment of a restart. */
-const MIN = 3;
+/** Returns, for each request, how many successful requests were in flight when it was sent. */
+function inFlightCounts(samples: readonly Sample[]): readonly number[] {
+  let endsMs: number[] = [];
+  return samples.map(({ fromMs, toMs, failed }) => {
+    endsMs = endsMs.filter((ms) => ms > fromMs);
+    const inFlight = endsMs.length;
+    if (!failed) endsMs.push(toMs);
+    return inFlight;
+  });
+}
 
-/** Requests fail while so many others are under way. */
-export const byLoad: FailurePattern = (own) => {
-  if (failuresIn(own).length < MIN) return undefined;
-  // The first is exact where requests arrive in the order in which they were sent.
-  const limits = [servedBefore(own), othersDuring(own)].flatMap((loads) => limitOf(own, loads) ?? []);
-  const found = minBy(limits, ({ logChance }) => logChance);
-  return found && { ...found, pattern: 'by-load', detail: `they fail while ${found.limit} or more others are under way` };
+/** Fewer failures may be chance, or the effect of a restart. */
+const MIN_FAILURES = 3;
+
+/** Detects requests that fail above a certain concurrency. */
+export const byLoad: FailurePattern = (samples) => {
+  if (failuresIn(samples).length < MIN_FAILURES) return undefined;
+  // Two measures of load are tried. The first is exact if requests arrive in the order in which they were sent.
+  const limits = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => limitOf(samples, loads) ?? []);
+  const best = minBy(limits, ({ logChance }) => logChance);
+  return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -7,7 +7,7 @@ const followsRate = (requests: readonly Admission[]): boolean =>
   failurePatternOf(requests.map(({ atMs, rejected }) => ({ key: '', kinds: [], fromMs: atMs, toMs: atMs + 1, failed: rejected })))
     ?.pattern === 'by-rate';
 
-/** 24 requests in a row, then some in pauses, then 12 in a row, as a run sends them. */
+/** The send times of a typical run: a burst of 24 requests, 16 with pauses between them, and a burst of 12. */
 const MOMENTS = [
   ...Array.from({ length: 24 }, (_, nth) => nth * 6),
   ...Array.from({ length: 16 }, (_, nth) => 900 + nth * 170),
@@ -25,7 +25,7 @@ function limited(burst: number, perSecond: number): readonly Admission[] {
   });
 }
 
-/** Reproducible numbers in [0, 1). */
+/** Returns a seeded generator of numbers in [0, 1). */
 function numbers(seed: number): () => number {
   let state = seed;
   return () => {
@@ -34,17 +34,17 @@ function numbers(seed: number): () => number {
   };
 }
 
-describe('rejections that follow the rate of requests', () => {
+describe('the pattern by-rate', () => {
   it.each([
     [2, 2],
     [5, 5],
     [10, 3],
     [12, 20],
-  ])('are a limit of %i at once and %i a second', (burst, perSecond) => {
+  ])('is detected for a burst of %i and a rate of %i per second', (burst, perSecond) => {
     expect(followsRate(limited(burst, perSecond))).toBe(true);
   });
 
-  it.each([0.2, 0.4, 0.6])('are no limit where chance rejects a share of %f', (share) => {
+  it.each([0.2, 0.4, 0.6])('is rarely detected if a share of %f is rejected at random', (share) => {
     const wrong = Array.from({ length: 200 }, (_, seed) => {
       const random = numbers(seed + 1);
       return followsRate(MOMENTS.map((atMs) => ({ atMs, rejected: random() < share })));
@@ -52,7 +52,7 @@ describe('rejections that follow the rate of requests', () => {
     expect(wrong.filter(Boolean).length).toBeLessThanOrEqual(2);
   });
 
-  it('are no limit where nothing is accepted again', () => {
+  it('is not detected if no later request is accepted', () => {
     expect(followsRate(MOMENTS.map((atMs, nth) => ({ atMs, rejected: nth > 9 })))).toBe(false);
   });
 });

@@ -4,10 +4,10 @@ import { limitOf, NEARLY_ALL } from './split.js';
 /** Smaller bodies travel in one packet with their headers. */
 const MIN_BYTES = 1000;
 
-/** Requests fail from a size on. */
-export const bySize: FailurePattern = (own) => {
-  const sizes = own.map(({ bytes = 0 }) => bytes);
-  const found = limitOf(own, sizes);
-  if (found === undefined || found.limit < MIN_BYTES || found.share < NEARLY_ALL) return undefined;
-  return { ...found, pattern: 'by-size', detail: `those with ${found.limit} bytes or more` };
+/** Detects requests that fail when their body reaches a certain size. */
+export const bySize: FailurePattern = (samples) => {
+  const sizes = samples.map(({ bytes = 0 }) => bytes);
+  const threshold = limitOf(samples, sizes);
+  if (threshold === undefined || threshold.limit < MIN_BYTES || threshold.share < NEARLY_ALL) return undefined;
+  return { ...threshold, pattern: 'by-size', detail: `namely those with a body of at least ${threshold.limit} bytes` };
 };

@@ -1,19 +1,22 @@
 import type { FailurePattern } from './sample.js';
 import { splitBy } from './split.js';
 
-/** One odd response among many may be chance. */
-const MIN = 2;
+/** A single deviating response among many may be chance. */
+const MIN_OCCURRENCES = 2;
 
-/** Whether odd responses and others come in turns. What changed once, such as a token that was revoked, does not depend on who responds. */
-export function comeInTurns(areOdd: readonly boolean[]): boolean {
-  const odd = areOdd.filter(Boolean).length;
-  const turns = areOdd.filter((isOdd, at) => at > 0 && areOdd[at - 1] !== isOdd).length;
-  return Math.min(odd, areOdd.length - odd, turns) >= MIN;
+/**
+ * Whether deviating and normal responses alternate, as they do when different worker processes serve them. A single switch, such as a revoked
+ * token, does not count.
+ */
+export function comeInTurns(deviates: readonly boolean[]): boolean {
+  const deviating = deviates.filter(Boolean).length;
+  const switches = deviates.filter((value, index) => index > 0 && deviates[index - 1] !== value).length;
+  return Math.min(deviating, deviates.length - deviating, switches) >= MIN_OCCURRENCES;
 }
 
-/** Who takes the connection decides: some new connections fail, and one that works keeps working. */
-export const byWorker: FailurePattern = (own) => {
-  if (!comeInTurns(own.filter((one) => one.isNewConnection).map(({ failed }) => failed))) return undefined;
-  const split = splitBy(own, (one) => one.isNewConnection === true, 1);
-  return split && { ...split, pattern: 'by-worker', detail: 'some new connections fail, and open ones keep working' };
+/** Detects a bad worker process behind a shared port: some new connections fail, but a connection that works keeps working. */
+export const byWorker: FailurePattern = (samples) => {
+  if (!comeInTurns(samples.filter((sample) => sample.isNewConnection).map(({ failed }) => failed))) return undefined;
+  const split = splitBy(samples, (sample) => sample.isNewConnection === true, 1);
+  return split && { ...split, pattern: 'by-worker', detail: 'on some new connections, while open ones kept working' };
 };

@@ -1,10 +1,10 @@
-/** Failures among requests of one kind. */
+/** A failure rate: `failed` out of `of` requests. */
 export interface Rate {
   readonly failed: number;
   readonly of: number;
 }
 
-/** n over k. */
+/** Returns the binomial coefficient, n choose k. */
 export function binomial(n: number, k: number): number {
   let ways = 1;
   for (let i = 1; i <= Math.min(k, n - k); i += 1) ways = (ways * (n - i + 1)) / i;
@@ -12,19 +12,19 @@ export function binomial(n: number, k: number): number {
 }
 
 /**
- * How likely one would see so many failures or more in `one` if it failed no more often than `other` (Fisher's exact test, one-sided).
+ * Returns the probability of at least this many failures in `group`, if it fails no more often than `control` (Fisher's exact test, one-sided).
  */
-export function chanceOfExcess(one: Rate, other: Rate): number {
-  const all = one.of + other.of;
-  const failed = one.failed + other.failed;
-  const ways = binomial(all, failed);
+export function chanceOfExcess(group: Rate, control: Rate): number {
+  const total = group.of + control.of;
+  const failed = group.failed + control.failed;
+  const ways = binomial(total, failed);
   let tail = 0;
-  for (let here = one.failed; here <= Math.min(failed, one.of); here += 1)
-    tail += (binomial(one.of, here) * binomial(other.of, failed - here)) / ways;
+  for (let failedInGroup = group.failed; failedInGroup <= Math.min(failed, group.of); failedInGroup += 1)
+    tail += (binomial(group.of, failedInGroup) * binomial(control.of, failed - failedInGroup)) / ways;
   return Math.min(1, tail);
 }
 
-/** In how many ways `k` can be chosen out of `n`, as a logarithm. */
+/** Returns the natural logarithm of n choose k. */
 export function logChoose(n: number, k: number): number {
   if (k < 0 || k > n) return Number.NEGATIVE_INFINITY;
   let sum = 0;
@@ -32,5 +32,5 @@ export function logChoose(n: number, k: number): number {
   return sum;
 }
 
-/** What chance alone would give less often than this is a pattern. */
+/** A result counts as a pattern if chance alone would produce it with a lower probability than this. */
 export const RARE = 0.01;

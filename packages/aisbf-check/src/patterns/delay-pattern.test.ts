@@ -18,11 +18,11 @@ const DELAYS: readonly (readonly [string, Took])[] = [
   ['pauses', (nth) => (nth % 5 === 0 ? 600 : 10)],
 ];
 
-it.each(DELAYS)('%s is recognised against others in the same seconds', (pattern, took) => {
+it.each(DELAYS)('detects %s if other components are fast at the same time', (pattern, took) => {
   expect(delayPatternOf(series(took), series(quick))).toMatchObject({ pattern, ms: 600 });
 });
 
-it.each(DELAYS)('%s stays silent where the others are as late, are quick at another time, or are missing', (_, took) => {
+it.each(DELAYS)('does not report %s if the others are equally slow, fast only at another time, or missing', (_, took) => {
   for (const others of [series(took), series(quick, 60_000), []]) expect(delayPatternOf(series(took), others)).toBeUndefined();
 });
 
@@ -30,6 +30,6 @@ it.each<readonly [string, Took, Took]>([
   ['there are three', (nth) => (nth % 7 === 0 ? 600 : 10), quick],
   ['several requests wait for the same one', (nth) => (nth < 5 ? 5000 - 1000 * nth : 10), quick],
   ['others pause at other moments', (nth) => (nth % 5 === 0 ? 600 : 10), (nth) => (nth % 10 === 3 ? 600 : 10)],
-])('pauses stay silent where %s', (_, own, others) => {
+])('does not report pauses if %s', (_, own, others) => {
   expect(delayPatternOf(series(own), series(others))).toBeUndefined();
 });

@@ -3,30 +3,38 @@ import { pausesOf } from './pauses.js';
 import type { Sample, Shown } from './sample.js';
 import { slownessOf } from './slowness.js';
 
+/** A pattern of slow responses. */
 export interface Delay extends Shown {
   readonly late: readonly Sample[];
-  /** What the quickest response took; of pauses, the slowest. */
+  /** The latency of the fastest response, or for the pattern `pauses` that of the slowest. */
   readonly ms: number;
 }
 
-function slow(pattern: Delay['pattern'], own: readonly Sample[], others: readonly Span[], where = ''): Delay | undefined {
-  const found = slownessOf(own, others);
-  if (found === undefined) return undefined;
-  const { quickest: late, of, ms, othersMs } = found;
-  return { pattern, late, ms, detail: `the quickest of ${of} responses${where} took ${ms} ms, elsewhere ${othersMs} ms` };
+function detectSlowness(pattern: Delay['pattern'], samples: readonly Sample[], others: readonly Span[], qualifier = ''): Delay | undefined {
+  const slowness = slownessOf(samples, others);
+  if (slowness === undefined) return undefined;
+  const { quickest: late, of, ms, othersMs } = slowness;
+  return { pattern, late, ms, detail: `the quickest of ${of} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms` };
 }
 
-function pauses(own: readonly Sample[], others: readonly Span[]): Delay | undefined {
-  const { late, moments, longestMs: ms, elsewhere, standsOut } = pausesOf(own, others);
-  const detail = `late ${moments} times in ${own.length} responses, by up to ${ms} ms; elsewhere ${elsewhere} times`;
-  // Without responses in time between them, it may be slow.
-  return standsOut && own.filter((one) => 2 * lengthOf(one) < Math.min(...late.map(lengthOf))).length >= moments
-    ? { pattern: 'pauses', late, ms, detail }
-    : undefined;
+function detectPauses(samples: readonly Sample[], others: readonly Span[]): Delay | undefined {
+  const { late, moments, longestMs: ms, elsewhere, standsOut } = pausesOf(samples, others);
+  const detail = `late ${moments} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${elsewhere} times`;
+  // Pauses need fast responses between them. Otherwise the component may simply be slow.
+  const shortestLateMs = Math.min(...late.map(lengthOf));
+  const fastResponses = samples.filter((sample) => 2 * lengthOf(sample) < shortestLateMs).length;
+  return standsOut && fastResponses >= moments ? { pattern: 'pauses', late, ms, detail } : undefined;
 }
 
-/** Which responses of a component come late, against the same requests to others in the same seconds. Undefined where it does not stand out. */
-export function delayPatternOf(own: readonly Sample[], others: readonly Span[]): Delay | undefined {
-  const first = own.filter(({ isNewConnection }) => isNewConnection);
-  return slow('slow', own, others) ?? slow('slow-to-connect', first, others, ' on new connections') ?? pauses(own, others);
+/**
+ * Finds out whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
+ * @param others the same requests to other components at the same time, as a control
+ */
+export function delayPatternOf(samples: readonly Sample[], others: readonly Span[]): Delay | undefined {
+  const onNewConnections = samples.filter(({ isNewConnection }) => isNewConnection);
+  return (
+    detectSlowness('slow', samples, others) ??
+    detectSlowness('slow-to-connect', onNewConnections, others, ' on new connections') ??
+    detectPauses(samples, others)
+  );
 }

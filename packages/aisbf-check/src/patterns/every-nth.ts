@@ -2,62 +2,70 @@ import { maxBy } from 'es-toolkit';
 import { binomial } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-/** Exact counting over what came of requests in the order in which they arrived. Nothing here is an estimate. */
+// This file detects that exactly every n-th request fails, as behind a round-robin balancer with one bad upstream. It counts, and estimates nothing.
 
-/** Every `every`-th request failed from the `first` on (counted from 1), and no other. */
+/** The requests at the positions `first`, `first + every` and so on failed, and no others. Positions count from 1. */
 export interface Period {
   readonly every: number;
   readonly first: number;
-  /** How likely, at most, failures of that number would fall into any such pattern if they fell at random. */
+  /** An upper bound for the probability that as many random failures would form any such period. */
   readonly chance: number;
 }
 
-/** Below that a pattern is no accident. */
-const SURE = 0.001;
+/** A period is reported only if chance would produce it with at most this probability. */
+const MAX_CHANCE = 0.001;
 /** Fewer repetitions are no pattern, whatever their chance. */
-const MIN = 3;
+const MIN_FAILURES = 3;
 
-/** How many of `of` positions are at `first`, `first + every`, ... */
-const sizeOf = (of: number, every: number, first: number): number => Math.ceil((of - first) / every);
+/** Counts the positions `first`, `first + every` and so on among `total` positions. */
+const countPositions = (total: number, every: number, first: number): number => Math.ceil((total - first) / every);
 
-/** How many patterns of at least two steps there are that hold exactly `size` of `of` positions. */
-function patternsOfSize(of: number, size: number): number {
+/** Counts the periods with a step of at least 2 that contain exactly `size` of `total` positions. */
+function countPeriodsOfSize(total: number, size: number): number {
   let count = 0;
-  for (let every = 2; every <= of; every += 1) {
-    for (let first = 0; first < every; first += 1) if (sizeOf(of, every, first) === size) count += 1;
+  for (let every = 2; every <= total; every += 1) {
+    for (let first = 0; first < every; first += 1) if (countPositions(total, every, first) === size) count += 1;
   }
   return count;
 }
 
 /**
- * The period of failures, where they have one that is no accident: with f failures among n requests at random positions, each set of f
- * positions is equally likely, so a set that is one of the patterns of size f comes up with a chance of (number of such patterns) / (n over f).
+ * Returns the period of the failures, if they have one that is unlikely to be chance. With f random failures among n requests, every set of
+ * f positions is equally likely, so the probability of a period is (number of periods of size f) / (n choose f).
  */
 export function periodOf(failed: readonly boolean[]): Period | undefined {
-  const positions = failed.flatMap((one, index) => (one ? [index] : []));
+  const positions = failed.flatMap((isFailure, index) => (isFailure ? [index] : []));
   const [first, second] = positions;
-  if (first === undefined || second === undefined || positions.length < MIN) return undefined;
+  if (first === undefined || second === undefined || positions.length < MIN_FAILURES) return undefined;
   const every = second - first;
-  const regular = first < every && every > 1 && positions.every((position, nth) => position === first + nth * every);
-  if (!regular || sizeOf(failed.length, every, first) !== positions.length) return undefined;
-  const chance = patternsOfSize(failed.length, positions.length) / binomial(failed.length, positions.length);
-  return chance <= SURE ? { every, first: first + 1, chance } : undefined;
+  const isRegular = first < every && every > 1 && positions.every((position, nth) => position === first + nth * every);
+  if (!isRegular || countPositions(failed.length, every, first) !== positions.length) return undefined;
+  const chance = countPeriodsOfSize(failed.length, positions.length) / binomial(failed.length, positions.length);
+  return chance <= MAX_CHANCE ? { every, first: first + 1, chance } : undefined;
 }
 
-/** Stretches of requests that were sent one after the other: only their order of arrival is known. */
-function sequencesIn(own: readonly Sample[]): readonly (readonly Sample[])[] {
+/** Splits the requests into sequences without overlap in time, because the order of arrival is known only there. */
+function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[] {
   const sequences: Sample[][] = [[]];
-  for (const [at, one] of own.entries()) {
+  for (const [index, sample] of samples.entries()) {
     // Times are rounded to milliseconds.
-    if ((own[at - 1]?.toMs ?? 0) > one.fromMs + 1 || one.toMs > (own[at + 1]?.fromMs ?? one.toMs) + 1) sequences.push([]);
-    else sequences.at(-1)?.push(one);
+    const overlapsPrevious = (samples[index - 1]?.toMs ?? 0) > sample.fromMs + 1;
+    const overlapsNext = sample.toMs > (samples[index + 1]?.fromMs ?? sample.toMs) + 1;
+    if (overlapsPrevious || overlapsNext) sequences.push([]);
+    else sequences.at(-1)?.push(sample);
   }
   return sequences;
 }
 
-/** Every n-th request fails. Requests at a steady pace meet a rate limit like that too, but then another share of the others fails. */
-export const everyNth: FailurePattern = (own) => {
-  const period = periodOf((maxBy(sequencesIn(own), ({ length }) => length) ?? []).map(({ failed }) => failed));
-  if (period === undefined || Math.abs((period.every * failuresIn(own).length) / own.length - 1) > 0.2) return undefined;
-  return { pattern: 'every-nth', detail: `exactly one in ${period.every}, in turn`, logChance: Math.log(period.chance) };
+/** How far the overall failure rate may deviate from 1 in n, relative to it. */
+const MAX_RATE_DEVIATION = 0.2;
+
+/** Detects that every n-th request fails. A rate limit does the same to requests at a steady pace, so the overall failure rate must match too. */
+export const everyNth: FailurePattern = (samples) => {
+  const longestSequence = maxBy(sequencesIn(samples), ({ length }) => length) ?? [];
+  const period = periodOf(longestSequence.map(({ failed }) => failed));
+  if (period === undefined) return undefined;
+  const relativeRate = (period.every * failuresIn(samples).length) / samples.length;
+  if (Math.abs(relativeRate - 1) > MAX_RATE_DEVIATION) return undefined;
+  return { pattern: 'every-nth', detail: `exactly one in every ${period.every}`, logChance: Math.log(period.chance) };
 };

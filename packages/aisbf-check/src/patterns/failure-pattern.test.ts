@@ -7,7 +7,7 @@ import type { Sample } from './sample.js';
 
 type Fails = (one: Sample, nth: number) => boolean;
 
-/** As a run sends them: fifteen bursts of four, then sixty one after the other, with a long pause before every fifteenth. */
+/** A typical run: 15 bursts of 4 requests, then 60 sequential ones with a long pause before every 15th. */
 const RUN = Array.from({ length: 120 }, (_, nth): Sample => {
   const fromMs = nth < 60 ? 50 * Math.floor(nth / 4) : 50 * nth + 2000 * Math.floor(nth / 15);
   const [kinds, bytes] = nth % 7 < 2 ? [['writes'], nth % 28 === 1 ? 50_000 : 100] : [['reads'], 0];
@@ -46,12 +46,12 @@ it.each<readonly [PatternName, string, Fails]>([
   ['by-size', 'as large ones pass', ({ bytes = 0 }, nth) => bytes > 8000 && nth < 60],
   ['by-size', 'every small body fails', ({ bytes = 0 }) => bytes > 0],
   ['by-load', 'single requests fail too', (one, nth) => isInBurst(one, nth % 60)],
-  ['by-load', 'one spell falls into the bursts', (_, nth) => nth > 20 && nth < 40],
-  ['by-rate', 'one spell follows the first requests', (_, nth) => nth > 20 && nth < 60],
+  ['by-load', 'one outage falls into the bursts', (_, nth) => nth > 20 && nth < 40],
+  ['by-rate', 'one outage follows the first requests', (_, nth) => nth > 20 && nth < 60],
   ['by-worker', 'every new connection fails', (one) => one.isNewConnection === true],
   ['after-idling', 'one fails without a pause', (one, nth) => isAfterPause(one, nth) || nth === 70],
   ['after-idling', 'only two fail', (one, nth) => isAfterPause(one, nth) && nth < 90],
-])('%s stays silent where %s', (pattern, _, fails) => {
+])('%s is not reported if %s', (pattern, _, fails) => {
   expect(patternOf(fails)).not.toBe(pattern);
 });
 
@@ -61,7 +61,7 @@ it.each([0.05, 0.2, 0.5])('a share of %f that fails by chance gets another patte
   expect(found.filter((pattern) => pattern !== 'some').length).toBeLessThanOrEqual(6);
 });
 
-it("an author's words rule out what the times suggest", () => {
+it('the error text overrides a pattern that the timing suggests', () => {
   expect([isAfterPause, isInBurst].map((fails) => patternOf(fails, 'HTTP 503 "no healthy upstream"'))).toEqual(['some', 'some']);
   expect(patternOf(isAfterPause, 'HTTP 429')).toBe('by-rate');
 });

@@ -11,40 +11,42 @@ import { everyNth } from './every-nth.js';
 import { type FailurePattern, failuresIn, type Sample, type Shown } from './sample.js';
 import { outages, stopped } from './spells.js';
 
-/** A pattern that is added here holds for every component and link. Of two that fit equally well the first is taken, so one spell comes first. */
+/** These detectors apply to every component and link. The first wins a tie, so those for a continuous outage come first. */
 const PATTERNS: readonly FailurePattern[] = [stopped, outages, bySize, byKind, afterIdling, byLoad, byRate, byWorker, everyNth];
 
-/** Envoy, HAProxy and Traefik without a node that they consider healthy. */
+/** The errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
 export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
 
-/** Words of an author that name the pattern. */
-const NAMED: readonly (readonly [RegExp, Shown])[] = [
-  [/^HTTP 429/, { pattern: 'by-rate', detail: 'they were rejected as too many' }],
-  [/^HTTP 413/, { pattern: 'by-size', detail: 'they were rejected as too large' }],
+/** Responses that state the pattern themselves. */
+const STATED_PATTERNS: readonly (readonly [RegExp, Shown])[] = [
+  [/^HTTP 429/, { pattern: 'by-rate', detail: 'rejected by a rate limit' }],
+  [/^HTTP 413/, { pattern: 'by-size', detail: 'rejected as too large' }],
 ];
 
-/** Words which say that nobody was there. Then only the time decides, whatever else coincides with it. */
-const AWAY = [NO_UPSTREAM, /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/];
-const OF_TIME: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
+/** These errors mean that the component was down. Only a pattern in time can explain them, and any other correlation is a coincidence. */
+const DOWN_ERRORS = [NO_UPSTREAM, /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/];
+const TIME_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
 /**
- * What decides which exchanges of a component fail: what their author says, else the pattern that chance explains least. Undefined where none failed.
- * @param own in the order in which they were sent
+ * Finds the pattern in a component's failed requests: the one that the errors state, or else the one that is least likely to be chance.
+ * Returns undefined if no request failed.
+ * @param samples the requests in the order in which they were sent
  */
-export function failurePatternOf(own: readonly Sample[]): Shown | undefined {
-  const failures = failuresIn(own);
+export function failurePatternOf(samples: readonly Sample[]): Shown | undefined {
+  const failures = failuresIn(samples);
   if (failures.length === 0) return undefined;
-  if (failures.length === own.length) return { pattern: 'always', detail: 'every one' };
-  const mostSay = (words: RegExp): boolean => 2 * failures.filter(({ said = '' }) => words.test(said)).length > failures.length;
-  const named = NAMED.find(([words]) => mostSay(words));
-  if (named !== undefined) return named[1];
-  const isAway = AWAY.some(mostSay);
-  const fits = PATTERNS.flatMap((fitOf) => fitOf(own) ?? []).filter(
-    ({ pattern, logChance }) => logChance <= Math.log(RARE) && (!isAway || OF_TIME.includes(pattern)),
+  if (failures.length === samples.length) return { pattern: 'always', detail: 'without exception' };
+  const mostErrorsMatch = (errorText: RegExp): boolean =>
+    2 * failures.filter(({ said = '' }) => errorText.test(said)).length > failures.length;
+  const stated = STATED_PATTERNS.find(([errorText]) => mostErrorsMatch(errorText));
+  if (stated !== undefined) return stated[1];
+  const isDown = DOWN_ERRORS.some(mostErrorsMatch);
+  const fits = PATTERNS.flatMap((detect) => detect(samples) ?? []).filter(
+    ({ pattern, logChance }) => logChance <= Math.log(RARE) && (!isDown || TIME_PATTERNS.includes(pattern)),
   );
-  // However few there are, `some` needs a success after a failure.
+  // `some` means intermittent, which needs a success after a failure. Without one the pattern is `stopped`, however few failures there are.
   return (
     minBy(fits, ({ logChance }) => logChance) ??
-    stopped(own) ?? { pattern: 'some', detail: 'no order of time, size, load or kind shows in them' }
+    stopped(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' }
   );
 }

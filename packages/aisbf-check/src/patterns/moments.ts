@@ -4,7 +4,7 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** At how many moments something was late: what waits at the same time waits for the same. Counts the most spans of which no two meet. */
+/** Counts the separate moments that these spans cover: the most spans of which no two overlap. Overlapping waits share one cause. */
 export function momentsOf(spans: readonly Span[]): number {
   let [count, untilMs] = [0, Number.NEGATIVE_INFINITY];
   for (const { fromMs, toMs } of spans.toSorted((a, b) => a.toMs - b.toMs)) {
@@ -17,8 +17,8 @@ export function momentsOf(spans: readonly Span[]): number {
 
 export const lengthOf = ({ fromMs, toMs }: Span): number => toMs - fromMs;
 
-/** Requests that are sent side by side begin within this time. */
+/** Requests that are sent concurrently start within this time of each other. */
 const SAME_MOMENT_MS = 250;
 
-/** Whether `other` was under way together with `one`, or just before it. */
-export const isMeanwhile = (one: Span, other: Span): boolean => other.fromMs <= one.toMs && other.toMs >= one.fromMs - SAME_MOMENT_MS;
+/** Whether `other` overlaps `span`, or ended just before it. */
+export const isMeanwhile = (span: Span, other: Span): boolean => other.fromMs <= span.toMs && other.toMs >= span.fromMs - SAME_MOMENT_MS;

@@ -1,18 +1,19 @@
 import { lengthOf, momentsOf, type Span } from './moments.js';
 
-/** Whoever waits notices that, and no healthy process stands still for so long. */
+/** Clients notice a pause of this length, and no healthy process has one. */
 export const PAUSE_MS = 500;
 
-const MIN = 4;
+const MIN_PAUSES = 4;
 
 export interface Pauses<T extends Span> {
   /** Responses that were late while another component responded in time. */
   readonly late: readonly T[];
+  /** The number of separate pauses. Late responses that overlap count as one. */
   readonly moments: number;
   readonly longestMs: number;
-  /** At how many moments it was the other way round. */
+  /** The number of pauses of the other components while this one responded in time. */
   readonly elsewhere: number;
-  /** Of three components that pause alike, one stands out so far in about one run of a hundred. */
+  /** True if it pauses clearly more often than the others. Among 3 components that pause equally often, this happens in about 1% of runs. */
   readonly standsOut: boolean;
 }
 
@@ -21,14 +22,16 @@ const SLACK_MS = 50;
 
 const isWithin = (inner: Span, outer: Span): boolean => inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
-/** Responses that were late while another component took at most half as long: so it was not this machine or its network. */
-export const lateAlone = <T extends Span>(own: readonly T[], others: readonly Span[], lateMs: number): readonly T[] =>
-  own.filter((one) => lengthOf(one) >= lateMs && others.some((other) => isWithin(other, one) && 2 * lengthOf(other) <= lengthOf(one)));
+/** Returns the late responses during which another component responded in at most half the time. That rules out this machine and its network. */
+export const lateAlone = <T extends Span>(spans: readonly T[], others: readonly Span[], lateMs: number): readonly T[] =>
+  spans.filter(
+    (span) => lengthOf(span) >= lateMs && others.some((other) => isWithin(other, span) && 2 * lengthOf(other) <= lengthOf(span)),
+  );
 
-/** How often a component stood still while others did not. */
-export function pausesOf<T extends Span>(own: readonly T[], others: readonly Span[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
-  const late = lateAlone(own, others, lateMs);
-  const [moments, elsewhere] = [momentsOf(late), momentsOf(lateAlone(others, own, lateMs))];
+/** Counts how often a component paused while others did not, given the time spans of its requests and of theirs. */
+export function pausesOf<T extends Span>(spans: readonly T[], others: readonly Span[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
+  const late = lateAlone(spans, others, lateMs);
+  const [moments, elsewhere] = [momentsOf(late), momentsOf(lateAlone(others, spans, lateMs))];
   const longestMs = Math.round(Math.max(0, ...late.map(lengthOf)));
-  return { late, moments, longestMs, elsewhere, standsOut: moments >= MIN + 2 * elsewhere };
+  return { late, moments, longestMs, elsewhere, standsOut: moments >= MIN_PAUSES + 2 * elsewhere };
 }

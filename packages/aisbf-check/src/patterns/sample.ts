@@ -5,16 +5,16 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { shortened } from '../model/shortened.js';
 import type { Span } from './moments.js';
 
-/** An exchange with any component, as patterns see it. */
+/** One request to a component, reduced to what the detectors of failure patterns need. */
 export interface Sample extends Span {
-  /** Of its probe. */
+  /** The key of the probe. */
   readonly key: string;
   readonly failed: boolean;
-  /** Each as the subject of a sentence: `POST requests`, `writes`. */
+  /** The groups that the request belongs to, as plural nouns such as `POST requests` or `writes`. */
   readonly kinds: readonly string[];
-  /** Status and words of a failure. */
+  /** The status and error text, if the request failed. */
   readonly said?: string;
-  /** Of the request. */
+  /** The size of the request body. */
   readonly bytes?: number;
   readonly isNewConnection?: boolean;
   /** The node to which a balancer sent it. */
@@ -22,34 +22,34 @@ export interface Sample extends Span {
   readonly exchange?: Exchange;
 }
 
-/** A pattern that exchanges show. */
+/** A pattern that was detected in the requests to a component. */
 export interface Shown {
   readonly pattern: PatternName;
-  /** Continues "9 of 80 requests failed: ". */
+  /** Describes the pattern. For failures, it continues the sentence "9 of 80 requests to aisbf-2 failed, ". */
   readonly detail: string;
-  /** Where failures begin: bytes, requests at once, or milliseconds of idling. */
+  /** The threshold at which requests fail: a size in bytes, a concurrency, or an idle time in milliseconds. */
   readonly limit?: number;
 }
 
 export interface Fit extends Shown {
-  /** The logarithm of how likely as many failures would fit so well if they fell at random. */
+  /** The logarithm of the probability that as many random failures would fit the pattern as well. Lower is more convincing. */
   readonly logChance: number;
 }
 
-/** Looks at exchanges in the order in which they were sent, of which some failed and some did not. Undefined: they do not fit. */
-export type FailurePattern = (own: readonly Sample[]) => Fit | undefined;
+/** Detects one pattern in requests of which some failed, given in the order of sending. Returns undefined if they do not fit it. */
+export type FailurePattern = (samples: readonly Sample[]) => Fit | undefined;
 
-export const failuresIn = (own: readonly Sample[]): readonly Sample[] => own.filter(({ failed }) => failed);
+export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ failed }) => failed);
 
-const MAX_QUOTATION = 120;
+const MAX_ERROR_LENGTH = 120;
 
 const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   method === 'POST' ? 'POST requests' : 'requests without a body',
   `requests below ${pathRoot(path)}`,
 ];
 
-const saidIn = ({ lost, reading }: Exchange): string =>
-  lost === undefined ? `HTTP ${reading.status} "${shortened(reading.words, MAX_QUOTATION)}"` : `no response (${lost})`;
+const describeFailure = ({ lost, reading }: Exchange): string =>
+  lost === undefined ? `HTTP ${reading.status} "${shortened(reading.words, MAX_ERROR_LENGTH)}"` : `no response (${lost})`;
 
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;
@@ -59,7 +59,7 @@ export function sampleOf(exchange: Exchange, failed: boolean): Sample {
     toMs,
     failed,
     kinds: kindsOf(request),
-    ...(failed ? { said: saidIn(exchange) } : {}),
+    ...(failed ? { said: describeFailure(exchange) } : {}),
     bytes: request.bodyBytes ?? JSON.stringify(request.body ?? '').length,
     isNewConnection: request.fresh === true,
     upstream: http?.servedBy?.raw,

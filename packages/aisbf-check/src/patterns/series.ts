@@ -6,84 +6,85 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { type Sample, sampleOf } from './sample.js';
 import { storeSamples } from './store-samples.js';
 
-/** A component, or the link between two: the near end first. */
+/** Where requests can fail: at a component, or on the link between two. A link lists the calling component first. */
 export type Site = readonly [Component] | readonly [Component, Component];
 
-/** The exchanges that reached a site, in the order in which they were sent. Each failed only if it failed there. */
+/** The requests that reached a site, in the order of sending. A sample is marked as failed only if the request failed at this site. */
 export interface Series {
   readonly site: Site;
   readonly samples: readonly Sample[];
 }
 
-type Placed = readonly [Site, Sample];
+type SiteSample = readonly [Site, Sample];
 
 const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
-/** Of the first two nobody knows whether anything was reached. The last arrived, and was ended here. */
+/** Whether an exchange reveals nothing about the cluster: this machine or the proxy failed, or we aborted a response that was too large. */
 export const saysNothing = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
 
-/** Whether a node has to look the token up in its database; those of its own file it knows by itself. */
+/** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
 export function needsLookUp({ bearer }: HttpRequest, { identities }: Cluster): boolean {
   if (bearer.kind === 'identity') return identities.some(({ id, kind }) => id === bearer.id && kind === 'user');
   return bearer.kind === 'ephemeral' || bearer.kind === 'wrong';
 }
 
-/** No response came from AISBF, or it turned the client away. Any other rejection may be on purpose. */
-function failsInFront({ request, lost, reading }: Exchange): boolean {
+/** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
+function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
   const { status = 0 } = reading;
   if (status === 429) return reading.author !== 'provider' && request.bearer.kind !== 'rate-limit';
   return lost !== undefined || ((status >= 500 || status === 413) && reading.isFromGateway);
 }
 
-const isOwnError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
+const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
 
-/** The dependencies of a node that an exchange met, each with whether it failed there. */
-function behindNode(exchange: Exchange, cluster: Cluster): readonly (readonly [Component, boolean])[] {
+/** Returns the dependencies that the node used for an exchange, each with whether it failed. */
+function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly (readonly [Component, boolean])[] {
   const { request, reading, lost } = exchange;
   const [id] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
   const hangs = lost === 'headers-timeout';
   const isStalled = lost === 'body-timeout' && request.chat?.stream === true;
-  const isCall = id !== undefined && (hangs || isStalled || reading.author === 'provider');
-  const isLookUp = needsLookUp(request, cluster) && (hangs ? request.chat === undefined : !failsInFront(exchange));
+  const callsProvider = id !== undefined && (hangs || isStalled || reading.author === 'provider');
+  const queriesMysql = needsLookUp(request, cluster) && (hangs ? request.chat === undefined : !failsBeforeHandling(exchange));
   return [
-    ...(isLookUp ? [[MYSQL, hangs || isOwnError(exchange)] as const] : []),
-    ...(isCall ? [[{ kind: 'provider', id }, reading.meaning.code !== 'completed'] as const] : []),
+    ...(queriesMysql ? [[MYSQL, hangs || isInternalError(exchange)] as const] : []),
+    ...(callsProvider ? [[{ kind: 'provider', id }, reading.meaning.code !== 'completed'] as const] : []),
   ];
 }
 
-function placesOf(exchange: Exchange, cluster: Cluster): readonly Placed[] {
+/** Returns one sample for each site that the exchange passed through. */
+function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   const { request, path, reading } = exchange;
-  // Nobody can tell who made the error page of a dashboard.
+  // The author of an error is unknown for dashboard pages, so it cannot be attributed to a site.
   if (request.to.kind === 'neighbour' || saysNothing(exchange) || ((reading.status ?? 0) >= 500 && reading.author === 'unknown')) return [];
-  const front = sampleOf(exchange, failsInFront(exchange));
+  const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
-  if (node === undefined) return [[[BALANCER], front]];
-  const behind = behindNode(exchange, cluster).flatMap(([component, failed]): readonly Placed[] => {
-    const { key, fromMs, toMs, said = '' } = failed ? sampleOf(exchange, true) : front;
+  if (node === undefined) return [[[BALANCER], clientSample]];
+  const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(([component, failed]): readonly SiteSample[] => {
+    const { key, fromMs, toMs, said = '' } = failed ? sampleOf(exchange, true) : clientSample;
     const sample = { key, fromMs, toMs, failed, said, exchange, kinds: component === MYSQL ? ['reads'] : [] };
     return [
       [[component], sample],
       [[node, component], sample],
     ];
   });
-  const atNode = isOwnError(exchange) && !needsLookUp(request, cluster) ? sampleOf(exchange, true) : front;
-  const sites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
-  return [...sites.map((site): Placed => [site, front]), [[node], atNode], ...behind];
+  const nodeSample = isInternalError(exchange) && !needsLookUp(request, cluster) ? sampleOf(exchange, true) : clientSample;
+  const balancerSites: readonly Site[] = request.to.kind === 'node' ? [] : [[BALANCER], [BALANCER, node]];
+  return [...balancerSites.map((site): SiteSample => [site, clientSample]), [[node], nodeSample], ...dependencySamples];
 }
 
-/** The exchanges of a run by component and by link. One exchange is in the series of all that it met. */
+/** Groups the requests of a run by component and by link. A request appears in the series of every site that it passed through. */
 export function seriesOf(observations: readonly Observation[], cluster: Cluster): readonly Series[] {
-  const placed = [
-    ...httpExchanges(observations).flatMap((exchange) => placesOf(exchange, cluster)),
-    ...storeSamples(observations).map((sample): Placed => [[{ kind: 'store', id: sample.store }], sample]),
+  const siteSamples = [
+    ...httpExchanges(observations).flatMap((exchange) => samplesBySite(exchange, cluster)),
+    ...storeSamples(observations).map((sample): SiteSample => [[{ kind: 'store', id: sample.store }], sample]),
   ];
-  const all = new Map<string, { site: Site; samples: Sample[] }>();
-  for (const [site, sample] of placed.sort(([, a], [, b]) => a.fromMs - b.fromMs)) {
+  const seriesBySite = new Map<string, { site: Site; samples: Sample[] }>();
+  for (const [site, sample] of siteSamples.sort(([, a], [, b]) => a.fromMs - b.fromMs)) {
     const name = site.map(({ kind, id }) => `${kind} ${id}`).join();
-    const series = all.get(name) ?? { site, samples: [] };
-    all.set(name, series);
+    const series = seriesBySite.get(name) ?? { site, samples: [] };
+    seriesBySite.set(name, series);
     series.samples.push(sample);
   }
-  return [...all.values()];
+  return [...seriesBySite.values()];
 }

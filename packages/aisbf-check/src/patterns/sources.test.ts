@@ -47,7 +47,7 @@ it.each(['n2', 'balancer', 'mysql', 'redis', 'balancer n2', 'n2 mysql'])('the sa
   expect(found([site], (nth) => nth > 10)).toEqual([`${site}: stopped`]);
 });
 
-it('two failures, or as many on another node, single nobody out', () => {
+it('finds no source for only two failures, or if another node fails as often', () => {
   expect(found(['n2'], (nth) => nth < 2)).toEqual([]);
   expect(found(['n1', 'n2'], (nth) => nth > 10)).toEqual([]);
 });

@@ -2,40 +2,46 @@ import { partition } from 'es-toolkit';
 import { failuresIn, type Sample } from './sample.js';
 import type { Series } from './series.js';
 
-/** Fewer failures may be chance, wherever they fall. */
-const MIN = 3;
-/** So many times the failures of all its peers single one out. */
-const TIMES_PEERS = 10;
+/** Fewer failures may be chance, wherever they occur. */
+const MIN_FAILURES = 3;
+/** A site is an outlier if it has this many times the failures of all its peers together. */
+const OUTLIER_FACTOR = 10;
 
 const isDirect = ({ exchange }: Sample): boolean => exchange?.request.to.kind === 'node';
-/** A chat may wait for its provider. */
+/** Chats do not count against a node, because their provider may be at fault. */
 const isRead = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
 
-const count = (all: readonly Series[], counts: (one: Sample) => boolean): number =>
-  all.reduce((sum, { samples }) => sum + failuresIn(samples).filter(counts).length, 0);
+const countFailures = (seriesList: readonly Series[], isCounted: (sample: Sample) => boolean): number =>
+  seriesList.reduce((sum, { samples }) => sum + failuresIn(samples).filter(isCounted).length, 0);
 
-/** A run sends a store few writes, so two of these are enough. */
-const failsFromHere = (store: Series): boolean =>
-  count([store], ({ exchange }) => exchange === undefined) >= MIN || count([store], ({ kinds }) => kinds.includes('writes')) > 1;
+/** Whether our own commands to the store fail. They have no HTTP exchange. A run sends few writes, so 2 failed writes are enough. */
+const failsDirectly = (store: Series): boolean =>
+  countFailures([store], ({ exchange }) => exchange === undefined) >= MIN_FAILURES ||
+  countFailures([store], ({ kinds }) => kinds.includes('writes')) > 1;
 
-/** The one of several peers that has nearly all their failures. */
-function oddOneOf(peers: readonly Series[], counts: (one: Sample) => boolean): readonly Series[] {
-  const all = count(peers, counts);
-  const isOdd = (own: number): boolean => own >= MIN && own >= TIMES_PEERS * (all - own);
-  return peers.length < 2 ? [] : peers.filter((one) => isOdd(count([one], counts)));
+/** Returns the peer that has nearly all of the failures, if there is one. */
+function outliersAmong(peers: readonly Series[], isCounted: (sample: Sample) => boolean): readonly Series[] {
+  const total = countFailures(peers, isCounted);
+  const isOutlier = (failures: number): boolean => failures >= MIN_FAILURES && failures >= OUTLIER_FACTOR * (total - failures);
+  return peers.length < 2 ? [] : peers.filter((peer) => isOutlier(countFailures([peer], isCounted)));
 }
 
 /**
- * The components and links at which failures arise. The others only pass them on: a balancer those of a node, every node those of a store. Providers
- * get too few calls to be singled out by counting.
+ * Returns the sites (components and links) at which failures originate. Other sites only pass failures on, as a balancer does for a node.
+ * Providers get too few calls to be identified by counting.
  */
-export function sourcesIn(all: readonly Series[]): readonly Series[] {
-  const at = (name: string): readonly Series[] => all.filter(({ site }) => site.map(({ kind }) => kind).join() === name);
-  const [stores, sound] = partition(at('store'), failsFromHere);
-  const nodes = oddOneOf(at('node'), (one) => isDirect(one) && isRead(one));
-  const isMysqlSound = sound.some(({ site }) => site[0].id === 'mysql');
-  const links = isMysqlSound && nodes.length === 0 ? oddOneOf(at('node,store'), isDirect) : [];
-  const balanced = count(at('node'), isDirect) > 0 ? 0 : count(at('balancer'), () => true);
-  const upstreams = oddOneOf(at('balancer,node'), () => true).filter(({ samples }) => failuresIn(samples).length === balanced);
-  return [...stores, ...nodes, ...links, ...(upstreams.length > 0 || balanced < MIN ? upstreams : at('balancer'))];
+export function sourcesIn(allSeries: readonly Series[]): readonly Series[] {
+  // A link has two kinds, such as `balancer,node`.
+  const ofKind = (kinds: string): readonly Series[] => allSeries.filter(({ site }) => site.map(({ kind }) => kind).join() === kinds);
+  const [failingStores, healthyStores] = partition(ofKind('store'), failsDirectly);
+  const nodes = outliersAmong(ofKind('node'), (sample) => isDirect(sample) && isRead(sample));
+  const isMysqlHealthy = healthyStores.some(({ site }) => site[0].id === 'mysql');
+  const storeLinks = isMysqlHealthy && nodes.length === 0 ? outliersAmong(ofKind('node,store'), isDirect) : [];
+  // The balancer and its links are suspects only if no direct request to a node failed.
+  const balancerFailures = countFailures(ofKind('node'), isDirect) > 0 ? 0 : countFailures(ofKind('balancer'), () => true);
+  const upstreamLinks = outliersAmong(ofKind('balancer,node'), () => true).filter(
+    ({ samples }) => failuresIn(samples).length === balancerFailures,
+  );
+  const balancerSites = upstreamLinks.length > 0 || balancerFailures < MIN_FAILURES ? upstreamLinks : ofKind('balancer');
+  return [...failingStores, ...nodes, ...storeLinks, ...balancerSites];
 }

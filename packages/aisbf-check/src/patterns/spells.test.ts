@@ -10,7 +10,7 @@ it.each([
   ['..xx..', false],
   ['.....x', false],
   ['......', false],
-])('%s fails from a moment on, for good: %s', (marks, expected) => {
+])('%s is a lasting outage: %s', (marks, expected) => {
   expect(stopped(series(marks)) !== undefined).toBe(expected);
 });
 

@@ -2,40 +2,52 @@ import { minBy } from 'es-toolkit';
 import { logChoose } from './chance.js';
 import { failuresIn, type Sample } from './sample.js';
 
-/** A run does not record every request, so a few failures may seem to lack their cause. */
-const STRAY_SHARE = 0.1;
+/** The share of failures that may lack the property. A run does not record every request, so a few may seem to have no cause. */
+const MAX_UNEXPLAINED_SHARE = 0.1;
 
 export interface Split {
-  /** Of the requests at risk, the share that failed. */
+  /** The failure rate of the requests that have the property. */
   readonly share: number;
+  /** The logarithm of the probability that random failures would be separated as well. */
   readonly logChance: number;
 }
 
 /**
- * How well a property of requests separates the failures from the others. Undefined where requests without it fail, too.
- * @param tries among how many properties it was chosen
+ * Measures how well a property of requests (`isAtRisk`) separates failures from successes. Returns undefined if too many requests without
+ * the property fail.
+ * @param candidates the number of properties that are tested, to correct for multiple comparisons
  */
-export function splitBy(own: readonly Sample[], isAtRisk: (one: Sample, at: number) => boolean, tries: number): Split | undefined {
-  const atRisk = own.filter(isAtRisk);
-  const [all, inside] = [failuresIn(own).length, failuresIn(atRisk).length];
-  const [strays, others] = [all - inside, own.length - atRisk.length];
-  if (inside === 0 || others === 0 || strays > Math.min(STRAY_SHARE * all, others / 4)) return undefined;
-  const ways = logChoose(atRisk.length, inside) + logChoose(others, strays) + Math.log(tries * (1 + strays));
-  return { share: inside / atRisk.length, logChance: ways - logChoose(own.length, all) };
+export function splitBy(
+  samples: readonly Sample[],
+  isAtRisk: (sample: Sample, index: number) => boolean,
+  candidates: number,
+): Split | undefined {
+  const atRisk = samples.filter(isAtRisk);
+  const notAtRisk = samples.length - atRisk.length;
+  const failures = failuresIn(samples).length;
+  const explained = failuresIn(atRisk).length;
+  const unexplained = failures - explained;
+  if (explained === 0 || notAtRisk === 0 || unexplained > Math.min(MAX_UNEXPLAINED_SHARE * failures, notAtRisk / 4)) return undefined;
+  const logEquallyGoodSplits =
+    logChoose(atRisk.length, explained) + logChoose(notAtRisk, unexplained) + Math.log(candidates * (1 + unexplained));
+  return { share: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
 }
 
-/** Limits that chance could have chosen as well. */
-const LIMITS = 10;
+/** The assumed number of thresholds that random failures could have fitted. */
+const CANDIDATE_THRESHOLDS = 10;
 
-/** The value from which on requests fail. @param values one for each request */
-export function limitOf(own: readonly Sample[], values: readonly number[]): (Split & { readonly limit: number }) | undefined {
-  const failing = values.filter((_, at) => own[at]?.failed).toSorted((a, b) => a - b);
-  const splits = [...new Set(failing.slice(0, 1 + STRAY_SHARE * failing.length))].flatMap((limit) => {
-    const split = splitBy(own, (_, at) => (values[at] ?? 0) >= limit, LIMITS);
+/**
+ * Finds the threshold from which requests fail, such as a size or a concurrency.
+ * @param values one value for each request
+ */
+export function limitOf(samples: readonly Sample[], values: readonly number[]): (Split & { readonly limit: number }) | undefined {
+  const failing = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
+  const splits = [...new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length))].flatMap((limit) => {
+    const split = splitBy(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);
     return split === undefined ? [] : { ...split, limit };
   });
   return minBy(splits, ({ logChance }) => logChance);
 }
 
-/** Of the requests at risk, so many fail where the property alone decides. */
+/** A property alone explains the failures if at least this share of the requests with it fail. */
 export const NEARLY_ALL = 0.9;

@@ -25,7 +25,7 @@ const snapshot = z.looseObject({
   redis: z.looseObject({ prefixes: texts, server: z.looseObject({ runId: z.string(), db: z.string() }).exactOptional() }).exactOptional(),
 });
 
-/** The snapshots of `gate --against` in the first line of a record. */
+/** Validates the configuration snapshots of two clusters, which `gate --against` stores in the first line of a run record. */
 export const comparedShape = z.looseObject({
   candidate: snapshot,
   reference: snapshot,

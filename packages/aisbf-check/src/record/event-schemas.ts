@@ -4,27 +4,27 @@ import { comparedShape } from './compared-schema.js';
 import { type ContractDecided, type Judged, type Planned, RECORD_VERSION, type Repeated, type RunEnded } from './events.js';
 
 /*
- * What a line must have to be used without surprise. Loose on purpose: fields added later pass through. Each is a guard for the
- * type of the same name.
+ * These schemas validate the lines of a run record against the types in events.ts. They check only the fields that readers depend on, and
+ * let other fields pass, so that later versions can add some.
  */
 
 const cost = z.looseObject({ requests: z.number(), completions: z.number() });
 const keyed = z.looseObject({ key: z.string() });
 const requests = z.array(keyed);
-const ofEach = { key: z.string(), effect: z.enum(['read', 'mutates', 'spends']), factors: z.looseObject({}) };
+const commonProbeFields = { key: z.string(), effect: z.enum(['read', 'mutates', 'spends']), factors: z.looseObject({}) };
 const change = z.looseObject({ make: keyed, watchers: z.array(z.looseObject({ ask: keyed })) });
 const request = z.discriminatedUnion('kind', [
-  z.looseObject({ kind: z.enum(['http', 'sql', 'redis', 'tls']), ...ofEach }),
+  z.looseObject({ kind: z.enum(['http', 'sql', 'redis', 'tls']), ...commonProbeFields }),
   z.looseObject({
     kind: z.literal('bracket'),
-    ...ofEach,
+    ...commonProbeFields,
     setup: requests,
     before: requests,
     stimuli: requests,
     after: z.array(z.looseObject({ read: keyed })),
     teardown: requests,
   }),
-  z.looseObject({ kind: z.literal('convergence'), ...ofEach, setup: requests, changes: z.array(change), teardown: requests }),
+  z.looseObject({ kind: z.literal('convergence'), ...commonProbeFields, setup: requests, changes: z.array(change), teardown: requests }),
 ]);
 
 const shown = z.looseObject({ askedMs: z.number(), cameMs: z.number() });
@@ -128,7 +128,7 @@ const endedShape = z.looseObject({
   certain: z.array(z.string()).exactOptional(),
 });
 
-/** The first line, but for the cluster in it, which is read by `readCluster`. */
+/** Validates the first line of a record. The cluster in it is validated by `reviveCluster`. */
 export const startedShape = z.looseObject({
   type: z.literal('run-started'),
   record: z.literal(RECORD_VERSION),
@@ -147,7 +147,7 @@ export const startedShape = z.looseObject({
 
 const observation = z.custom<Observation>((value) => observationShape.safeParse(value).success, 'not an observation');
 
-/** Every line after the first. */
+/** Validates every line after the first. */
 export const laterEvent = z.union(
   [
     z.object({ type: z.literal('observed'), observation }),

@@ -6,9 +6,10 @@ import type { ObserverHealth } from '../model/observer-health.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
-/** Version of the record's form. */
+/** The version of the record format. */
 export const RECORD_VERSION = 1;
 
+/** The first event of a run record, which is a file with one JSON event per line. */
 export interface RunStarted {
   readonly type: 'run-started';
   readonly record: typeof RECORD_VERSION;
@@ -17,15 +18,15 @@ export interface RunStarted {
   readonly seed: string;
   readonly cluster: Cluster;
   readonly checks: readonly { readonly id: string; readonly version: number }[];
-  /** What the command line narrowed the run to; absent: everything. */
+  /** The filters of the command line. It is absent if the run covers everything. */
   readonly selection?: Readonly<Record<string, readonly string[]>>;
-  /** Present where the test cases of the run are shared out over several machines: which part this is. */
+  /** Identifies this shard, if the test cases of the run are split over several machines. */
   readonly shard?: Shard;
-  /** The place that it was probed from, where the cluster is probed from several. */
+  /** The name of the location that sent the probes, if the cluster is probed from several. */
   readonly vantage?: string;
-  /** Name of the record whose failed test cases it repeats. */
+  /** The name of the record whose failed test cases this run repeats. */
   readonly replayOf?: string;
-  /** Ids under `require` that no check has. From `checks` alone, a narrowed run cannot tell them from those that it skips. */
+  /** The ids under `require` that no check has. In a filtered run, `checks` alone would not distinguish them from skipped checks. */
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
@@ -33,14 +34,14 @@ export interface RunStarted {
 
 /** One of the parts that a run was divided into. */
 export interface Shard {
-  /** From 1. */
+  /** The number of this shard, from 1 to `of`. */
   readonly index: number;
   readonly of: number;
-  /** What all parts of the run were given as their seed. Each has one of its own, so that none meets the prompts and rows of another. */
+  /** The seed of the whole run. Each shard derives its own from it, so that the prompts and test rows of shards do not collide. */
   readonly run: string;
 }
 
-/** Which contract the run judges by, and what made it so. */
+/** The contract (the expected behaviour of a node) that the run uses, and why it was chosen. */
 export interface ContractDecided {
   readonly type: 'contract-decided';
   readonly contract: string;
@@ -49,29 +50,30 @@ export interface ContractDecided {
   readonly why: string;
 }
 
+/** The test cases (`cells`) that the run will evaluate, and their maximum cost. */
 export interface Planned {
   readonly type: 'planned';
   readonly cells: readonly TestCase[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number };
-  /** Of a shard: the places of its test cases in the plan of the whole run, and how many that has. */
+  /** For a shard: the indexes of its test cases in the plan of the whole run, and the size of that plan. */
   readonly share?: { readonly places: readonly number[]; readonly of: number };
   /**
-   * Present where the budget is too small for every identity on every node, so that each route is called by only one of its identities on each: so
-   * many completions would be enough for all.
+   * The number of completions needed to test every identity on every node. It is set only if the budget is smaller, in which case each
+   * route is tested with one identity per node.
    */
   readonly completionsForAll?: number;
 }
 
-/** Test cases that were judged once more, with requests of their own, since what failed left several explanations. */
+/** Test cases that were repeated with new requests, because the failures had several possible explanations. */
 export interface Repeated {
   readonly type: 'repeated';
-  /** Which time it is: 2 for the first repeat. Their requests carry it in their keys. */
+  /** The number of the attempt, 2 for the first repeat. It is part of the keys of their requests. */
   readonly nth: number;
   readonly cells: readonly CaseId[];
 }
 
-/** In an export: the result of a test case that cannot be judged from what the export holds of the responses. */
+/** A stored result in an exported record, for a test case that cannot be judged from the reduced responses of the export. */
 export interface Judged {
   readonly type: 'judged';
   readonly cell: CaseId;
@@ -83,7 +85,7 @@ export interface Observed {
   readonly observation: Observation;
 }
 
-/** What a run took. Tokens are those that answers told of, and what was reserved where none was told; cost where a price is declared. */
+/** What a run consumed. A response that reports no usage counts with its reserved tokens. `cost` needs a price in the cluster file. */
 export interface Spent {
   readonly requests: number;
   readonly completions: number;
@@ -96,34 +98,34 @@ export interface RunEnded {
   readonly at: string;
   readonly durationMs: number;
   readonly spent: Spent;
-  /** How this machine was doing; absent in records of earlier versions. */
+  /** The health of the machine that sent the probes. Records of earlier versions lack it. */
   readonly observer?: ObserverHealth;
   readonly interrupted?: string;
-  /** Of a run that ended at its first finding: fingerprints of the findings that were certain by then. */
+  /** If the run stopped at its first finding: the fingerprints of the findings that were certain by then. */
   readonly certain?: readonly string[];
-  /** What went wrong within this program or its checks while the run went on, in words. */
+  /** The messages of internal errors in this program or its checks during the run. */
   readonly problems?: readonly string[];
 }
 
 export type RunEvent = RunStarted | ContractDecided | Planned | Observed | Repeated | Judged | RunEnded;
 
-/** A whole record, read back. `ended` is absent where the run was killed. */
+/** A run record that was read from a file. `ended` is absent if the run was killed. */
 export interface RunRecord {
   readonly path?: string;
   readonly started: RunStarted;
   readonly decided?: ContractDecided;
   readonly planned?: Planned;
   readonly observations: readonly Observation[];
-  /** Absent: nothing was repeated. */
+  /** It is absent if nothing was repeated. */
   readonly repeated?: readonly Repeated[];
-  /** Of an export; absent: every test case is judged from the responses. */
+  /** Only exported records have stored results. All other test cases are judged from the responses. */
   readonly judged?: readonly Judged[];
   readonly ended?: RunEnded;
-  /** What it was merged from; absent: it is of one run. */
+  /** It is set if the record was merged from several runs. */
   readonly merged?: MergedFrom;
 }
 
-/** The records that a merged one is made of. Each is judged by its own responses. */
+/** The parts of a merged record. Each part is judged by its own responses. */
 export interface MergedFrom {
   readonly by: 'shard' | 'vantage';
   readonly parts: readonly RunRecord[];

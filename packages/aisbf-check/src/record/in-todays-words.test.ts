@@ -21,7 +21,7 @@ const seen = (question: ProbeRequest, rows: readonly Row[]): Observation => ({
 const BEFORE = sqlRequest({ title: 'users', sql: 'SELECT name FROM users', nth: 'again' });
 const asks = { sql: BEFORE.sql, params: BEFORE.params };
 
-/** What a test case gets that sends the probe over a record of one result. */
+/** Returns what a test case receives for this probe from a record with one result. */
 function lookUp(request: ProbeRequest, recorded: Observation): Observation | undefined {
   const work = observe(request);
   work.next();
@@ -29,12 +29,12 @@ function lookUp(request: ProbeRequest, recorded: Observation): Observation | und
   return step.done === true ? step.value : undefined;
 }
 
-test('a statement in other words finds the result of the former one', () => {
+test('a reworded statement finds the result of the old one', () => {
   const today = sqlRequest({ title: 'users', sql: 'SELECT name FROM users WHERE id > ?', params: [0], asks, nth: 'again' });
   expect(lookUp(today, seen(BEFORE, [{ name: 'alice' }]))?.outcome).toMatchObject({ answer: { rows: [{ name: 'alice' }] } });
 });
 
-test('a column that the former one did not read was not asked for; without rows nothing is missing', () => {
+test('a column that the old statement did not read counts as not requested, unless there are no rows', () => {
   const today = sqlRequest({ title: 'users', sql: 'SELECT u.name, MAX(u.id, 1) AS id FROM users u', asks, nth: 'again' });
   expect(lookUp(today, seen(BEFORE, [{ name: 'alice' }]))?.outcome).toEqual({
     kind: 'withheld',
@@ -53,7 +53,7 @@ test.each([
   expect(columnsOf(sql)).toEqual(columns);
 });
 
-test('a series is found although one of its parts has another title today', () => {
+test('a probe with several steps is found although the title of one step has changed', () => {
   const series = (title: string) =>
     bracketRequest({ title: 'series', effect: 'read', setup: [sqlRequest({ title, sql: 'SELECT 1' })], stimuli: [] });
   const earlier: EarlierProbe = { keyOf: ({ key }) => (key.startsWith('SQL old ') ? key.replace('old', 'new') : undefined) };

@@ -3,61 +3,63 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../model/
 import { bracketKey, convergenceKey } from '../model/series-key.js';
 import { EARLIER_PROBES, type EarlierProbe } from './earlier-probes.js';
 
-type Earlier = readonly EarlierProbe[];
+type Migrations = readonly EarlierProbe[];
 
-/** A key without what follows from the parts of its probe. */
+/** Returns the readable part of a probe's key, without the hash at its end. */
 export const titleOf = (key: string): string => key.replace(/ #[0-9a-f]+$/, '');
 
-function single<Q extends ProbeRequest>(recorded: Q, earlier: Earlier): Q {
-  for (const { keyOf } of earlier) {
+function migrateKey<Q extends ProbeRequest>(recorded: Q, migrations: Migrations): Q {
+  for (const { keyOf } of migrations) {
     const key = keyOf(recorded);
     if (key !== undefined) return { ...recorded, key };
   }
   return recorded;
 }
 
-function bracket(recorded: BracketRequest, earlier: Earlier): BracketRequest {
+/** A bracket is a probe that reads a store before and after some HTTP requests. */
+function migrateBracket(recorded: BracketRequest, migrations: Migrations): BracketRequest {
   const parts = {
-    setup: recorded.setup.map((one) => single(one, earlier)),
-    before: recorded.before.map((one) => single(one, earlier)),
-    stimuli: recorded.stimuli.map((one) => single(one, earlier)),
-    after: recorded.after.map((step) => ({ ...step, read: single(step.read, earlier) })),
-    teardown: recorded.teardown.map((one) => single(one, earlier)),
+    setup: recorded.setup.map((step) => migrateKey(step, migrations)),
+    before: recorded.before.map((step) => migrateKey(step, migrations)),
+    stimuli: recorded.stimuli.map((step) => migrateKey(step, migrations)),
+    after: recorded.after.map((step) => ({ ...step, read: migrateKey(step.read, migrations) })),
+    teardown: recorded.teardown.map((step) => migrateKey(step, migrations)),
   };
   const title = titleOf(recorded.key);
   return recorded.key === bracketKey(title, recorded) ? { ...recorded, ...parts, key: bracketKey(title, parts) } : recorded;
 }
 
-function convergence(recorded: ConvergenceRequest, earlier: Earlier): ConvergenceRequest {
+/** A convergence is a probe that makes changes and polls the nodes until they show them. */
+function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations): ConvergenceRequest {
   const parts = {
-    setup: recorded.setup.map((one) => single(one, earlier)),
+    setup: recorded.setup.map((step) => migrateKey(step, migrations)),
     changes: recorded.changes.map((change) => ({
       ...change,
-      make: single(change.make, earlier),
-      watchers: change.watchers.map((watcher) => ({ ...watcher, ask: single(watcher.ask, earlier) })),
+      make: migrateKey(change.make, migrations),
+      watchers: change.watchers.map((watcher) => ({ ...watcher, ask: migrateKey(watcher.ask, migrations) })),
     })),
-    teardown: recorded.teardown.map((one) => single(one, earlier)),
+    teardown: recorded.teardown.map((step) => migrateKey(step, migrations)),
   };
   const title = titleOf(recorded.key);
   return recorded.key === convergenceKey(title, recorded) ? { ...recorded, ...parts, key: convergenceKey(title, parts) } : recorded;
 }
 
-/** The key of a series follows from those of its parts, so that a statement in other words gives the whole another one. */
-function probeToday(recorded: ProbeRequest, earlier: Earlier): ProbeRequest {
-  const own = single(recorded, earlier);
-  if (own.kind === 'bracket') return bracket(own, earlier);
-  return own.kind === 'convergence' ? convergence(own, earlier) : own;
+/** The key of a probe with several steps is computed from the keys of its steps, so it changes when one of them is migrated. */
+function migrateProbe(recorded: ProbeRequest, migrations: Migrations): ProbeRequest {
+  const probe = migrateKey(recorded, migrations);
+  if (probe.kind === 'bracket') return migrateBracket(probe, migrations);
+  return probe.kind === 'convergence' ? migrateConvergence(probe, migrations) : probe;
 }
 
-function outcomeToday(recorded: ProbeRequest, outcome: Outcome, earlier: Earlier): Outcome {
-  const rows = earlier.find(({ keyOf }) => keyOf(recorded) !== undefined)?.rows;
+function migrateOutcome(recorded: ProbeRequest, outcome: Outcome, migrations: Migrations): Outcome {
+  const rows = migrations.find(({ keyOf }) => keyOf(recorded) !== undefined)?.rows;
   if (rows === undefined || outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return outcome;
   return { ...outcome, answer: { ...outcome.answer, rows: rows(outcome.answer.rows) } };
 }
 
-/** What a record holds of a probe, under the key by which today's checks look for it. */
-export const inTodaysWords = (recorded: Observation, earlier: Earlier = EARLIER_PROBES): Observation => ({
+/** Migrates an observation from the record of an earlier version, so that it has the key under which the current checks look for it. */
+export const inTodaysWords = (recorded: Observation, migrations: Migrations = EARLIER_PROBES): Observation => ({
   ...recorded,
-  question: probeToday(recorded.question, earlier),
-  outcome: outcomeToday(recorded.question, recorded.outcome, earlier),
+  question: migrateProbe(recorded.question, migrations),
+  outcome: migrateOutcome(recorded.question, recorded.outcome, migrations),
 });

@@ -1,11 +1,11 @@
 import { checkHeap, checkValueLength } from './record-limits.js';
 
-/** Lines for a person, which an export begins with. */
+/** Starts a comment line. An exported record begins with such lines. */
 export const REMARK = '#';
 
-const SKIPPED = [REMARK, '//', '```'];
+const SKIPPED_LINE_PREFIXES = [REMARK, '//', '```'];
 
-/** A value and the line where it begins, or why that is not JSON. */
+/** A parsed value or a syntax error, with the line on which the value begins. */
 export type JsonValue = { readonly line: number } & ({ readonly value: unknown } | { readonly error: unknown });
 
 interface Punctuation {
@@ -31,18 +31,18 @@ function punctuationOf(text: string): Punctuation {
 }
 
 /** A shorter text takes a few megabytes at most when it is parsed. */
-const LONG_TEXT = 250_000;
+const MIN_LENGTH_FOR_HEAP_CHECK = 250_000;
 const BYTES_PER_OBJECT = 96;
 const BYTES_PER_ENTRY = 32;
 
-/** The heap that `JSON.parse` may need for a text: `[{},{}]` takes 20 times its length. */
+/** Estimates the heap that `JSON.parse` needs for a text. For example, `[{},{}]` takes 20 times its length. */
 function bytesToParse(text: string): number {
   const { opened, commas } = punctuationOf(text);
   return text.length + opened * BYTES_PER_OBJECT + commas * BYTES_PER_ENTRY;
 }
 
-function parsed(text: string, line: number): JsonValue {
-  if (text.length > LONG_TEXT) checkHeap(bytesToParse(text));
+function parseValue(text: string, line: number): JsonValue {
+  if (text.length > MIN_LENGTH_FOR_HEAP_CHECK) checkHeap(bytesToParse(text));
   try {
     return { line, value: JSON.parse(text.endsWith(',') ? text.slice(0, -1) : text) };
   } catch (error) {
@@ -51,40 +51,44 @@ function parsed(text: string, line: number): JsonValue {
 }
 
 /**
- * JSON values one after the other, each on one line or indented over many. A last line that a kill cut off is left out.
+ * Parses a sequence of JSON values, each on one line or indented over many. It ignores a truncated last line, which a killed run leaves.
  * @throws {RecordTooLarge}
  */
 export async function* jsonValues(batches: AsyncIterable<readonly string[]>): AsyncIterable<JsonValue> {
-  let open: string[] = [];
-  let [number, start, depth, openLength] = [0, 0, 0, 0];
+  // These are the lines of a value that is not complete yet.
+  let pendingLines: string[] = [];
+  let pendingLength = 0;
+  let lineNumber = 0;
+  let startLine = 0;
+  let depth = 0;
   for await (const lines of batches) {
     for (const written of lines) {
-      number += 1;
+      lineNumber += 1;
       const line = written.trim();
-      if (line === '' || SKIPPED.some((mark) => line.startsWith(mark))) continue;
-      if (open.length === 0) {
-        const whole = parsed(line, number);
-        if ('value' in whole) {
-          yield whole;
+      if (line === '' || SKIPPED_LINE_PREFIXES.some((mark) => line.startsWith(mark))) continue;
+      if (pendingLines.length === 0) {
+        const singleLine = parseValue(line, lineNumber);
+        if ('value' in singleLine) {
+          yield singleLine;
           continue;
         }
-        [start, depth] = [number, 0];
+        [startLine, depth] = [lineNumber, 0];
       }
-      open.push(line);
-      openLength += line.length + 1;
+      pendingLines.push(line);
+      pendingLength += line.length + 1;
       // No JSON string spans lines.
       const { opened, closed } = punctuationOf(line);
       depth += opened - closed;
       // A crash may also leave zeros at the end: such a line is an error only if another follows.
-      const isJson = /^[{[]/.test(open[0] ?? '');
-      if (isJson ? depth > 0 : open.length === 1) continue;
-      checkValueLength(openLength);
-      yield parsed(isJson ? open.join('\n') : (open[0] ?? ''), start);
-      [open, openLength] = [[], 0];
+      const isJson = /^[{[]/.test(pendingLines[0] ?? '');
+      if (isJson ? depth > 0 : pendingLines.length === 1) continue;
+      checkValueLength(pendingLength);
+      yield parseValue(isJson ? pendingLines.join('\n') : (pendingLines[0] ?? ''), startLine);
+      [pendingLines, pendingLength] = [[], 0];
     }
-    checkValueLength(openLength);
+    checkValueLength(pendingLength);
     // The list of lines is copied whenever it grows.
-    checkHeap(open.length * BYTES_PER_ENTRY);
+    checkHeap(pendingLines.length * BYTES_PER_ENTRY);
   }
-  if (open.length > 1) yield parsed(open.join('\n'), start);
+  if (pendingLines.length > 1) yield parseValue(pendingLines.join('\n'), startLine);
 }

@@ -10,13 +10,13 @@ const judged = async (name: string) => {
 };
 
 describe('stored runs against released nodes, judged again', () => {
-  it('0.99.87 healthy: every cell passes, nobody is blamed', async () => {
+  it('0.99.87 healthy: every test case passes, and there is no suspect', async () => {
     const document = await judged('0.99.87-healthy.ndjson');
     expect(document).toMatchObject({ verdict: 'pass', exitCode: 0, findings: [] });
     expect(document.checks.find(({ id }) => id === 'route-matrix')?.cells).toEqual({ pass: 57, fail: 0, unknown: 0, notEvaluated: 0 });
   });
 
-  it('0.99.87 with n3 on another database: n3 is named, and nobody else', async () => {
+  it('0.99.87 with n3 on another database: n3 is the only suspect', async () => {
     const document = await judged('0.99.87-n3-on-another-database.ndjson');
     expect(document.exitCode).toBe(1);
     expect(document.findings).toMatchObject([

@@ -3,35 +3,35 @@ import { RecordError } from './record-error.js';
 import { RecordWriter } from './writer.js';
 
 export interface KeptRecordOptions {
-  /** Left out: none is kept. */
+  /** The path of the record. Without it, no record is written. */
   readonly record?: string | undefined;
-  /** Left out: an error ends the run. */
+  /** Receives the error if the record cannot be written. Without it, the error is thrown and ends the run. */
   readonly onRecordLost?: ((error: Error) => void) | undefined;
 }
 
-/** A record that a run keeps as long as it can be written: a full disk is no reason to end a diagnosis. */
+/** Writes a run record for as long as that works, because a full disk is no reason to abort a diagnosis. */
 export class KeptRecord implements Disposable {
   #writer: RecordWriter | undefined;
   #path: string | undefined;
-  readonly #lost: KeptRecordOptions['onRecordLost'];
+  readonly #onRecordLost: KeptRecordOptions['onRecordLost'];
 
-  /** @throws {RecordError} where it cannot be started and nobody is told of it otherwise */
+  /** @throws {RecordError} if the file cannot be created and there is no `onRecordLost` */
   constructor({ record, onRecordLost }: KeptRecordOptions) {
-    this.#lost = onRecordLost;
+    this.#onRecordLost = onRecordLost;
     if (record === undefined) return;
-    this.#trying(() => {
+    this.#tryOrGiveUp(() => {
       this.#writer = new RecordWriter(record);
       this.#path = record;
     });
   }
 
-  /** Where it is; undefined where none is kept, or it was lost on the way. */
+  /** The path of the record. It is undefined if none was requested, or if writing it failed. */
   get path(): string | undefined {
     return this.#path;
   }
 
   write(event: RunEvent): void {
-    this.#trying(() => this.#writer?.write(event));
+    this.#tryOrGiveUp(() => this.#writer?.write(event));
   }
 
   [Symbol.dispose](): void {
@@ -39,14 +39,14 @@ export class KeptRecord implements Disposable {
     this.#writer = undefined;
   }
 
-  #trying(work: () => void): void {
+  #tryOrGiveUp(work: () => void): void {
     try {
       work();
     } catch (error) {
-      if (this.#lost === undefined || !(error instanceof RecordError)) throw error;
+      if (this.#onRecordLost === undefined || !(error instanceof RecordError)) throw error;
       this[Symbol.dispose]();
       this.#path = undefined;
-      this.#lost(error);
+      this.#onRecordLost(error);
     }
   }
 }

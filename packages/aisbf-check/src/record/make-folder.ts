@@ -2,8 +2,8 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Makes a folder with its parents, one after the other: where the system lets none be made below a folder that is there (`/proc`), Node's own
- * recursive way never ends.
+ * Creates a folder and its parents, one at a time. Node's `recursive` option loops forever below a folder such as `/proc`, which exists
+ * but allows no new folders.
  * @throws the system's error
  */
 export function makeFolder(path: string): void {
@@ -13,7 +13,7 @@ export function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Somebody else made it meanwhile.
+    // Another process may have created it in the meantime.
     if (!existsSync(path)) throw error;
   }
 }

@@ -12,7 +12,7 @@ import { mergeRecords } from './merge-records.js';
 import { recordOf } from './reader.js';
 import { runEvents } from './run-events.js';
 
-/** Chats of so many models, which get the responses of the recorded ones, and a rotation over two providers. */
+/** Chats with this many models, which get the recorded responses, and a rotation with two providers. */
 const ofModels = (count: number): PartOptions => ({
   cluster: {
     routes: [
@@ -39,7 +39,7 @@ const shardsOf = (source: RunRecord, of: number, options: PartOptions = {}): rea
   Array.from({ length: of }, (_, at) => partOf(source, { ...options, shard: { index: at + 1, of } }));
 
 const DOWN = 'node-down@aisbf-2';
-/** Of the node wenajece. */
+/** These belong to the node wenajece. */
 const OTHER_DATABASE = 'node-on-other-database@aisbf-2';
 
 const betaFails = instead(
@@ -59,7 +59,7 @@ describe('a cluster in shards', () => {
     const whole = partOf(stored(name), options);
     expect(documentOf(whole).exitCode).toBe(exitCode);
     expect(JSON.stringify(documentOf(merged), null, 1)).toBe(JSON.stringify(documentOf(whole), null, 1));
-    // For people, it is what was sent.
+    // Reports for people show what was actually sent.
     expect(merged.ended?.spent.requests).toBeGreaterThan(whole.ended?.spent.requests ?? 0);
   });
 });
@@ -69,7 +69,7 @@ describe('three shards', () => {
   const [first, second, third] = shards;
   if (first === undefined || second === undefined || third === undefined) throw new Error('no shards');
 
-  it('have every test case once between them, and some each', () => {
+  it('together contain every test case once, and none is empty', () => {
     const places = shards.flatMap(({ planned }) => planned?.share?.places ?? []);
     expect(places.toSorted((a, b) => a - b)).toEqual(Array.from({ length: first.planned?.share?.of ?? 0 }, (_, at) => at));
     expect(shards.filter(({ planned }) => planned?.cells.length === 0)).toEqual([]);
@@ -81,19 +81,19 @@ describe('three shards', () => {
     expect(JSON.stringify(documentOf(recordOf(events)))).toBe(JSON.stringify(documentOf(merged)));
   });
 
-  it('a part says that it is one', () => {
+  it('a single shard says that it is partial', () => {
     const { view, document } = assessed(second);
     expect(document).toMatchObject({ exitCode: 0, findings: [], shard: { index: 2, of: 3 } });
     expect(renderShort(view, document)).toMatch(/^PART Shard 2 of 3 only: /);
   });
 
-  it('a part in which something fails names no cause', () => {
+  it('a single shard with failures names no cause', () => {
     const { document } = assessed(partOf(stored(DOWN), { shard: { index: 1, of: 3 } }));
     expect(document.exitCode).toBe(1);
     expect(document.findings).toMatchObject([{ id: 'shard-fails', culprits: [], next: 'aisbf-check merge RECORD...' }]);
   });
 
-  it('a missing one is told, and is no pass', () => {
+  it('a missing shard is reported, and the run does not pass', () => {
     const { view, document } = assessed(mergeRecords([first, third]));
     const testCases = second.planned?.cells.length ?? 0;
     expect(document).toMatchObject({ exitCode: 2, verdict: 'unknown', findings: [], missingShards: [{ missing: [2], of: 3, testCases }] });
@@ -131,7 +131,7 @@ describe('two vantage points with two shards each', () => {
     ]);
   });
 
-  it('lack what one of them lacks', () => {
+  it('report a shard that one of them lacks', () => {
     const { document } = assessed(mergeRecords(parts.slice(0, 3)));
     expect(document.missingShards).toMatchObject([{ vantage: 'office', missing: [2], of: 2 }]);
   });

@@ -5,18 +5,18 @@ import { demandOneRun, demandSameNodes, demandVantages } from './mergeable.js';
 import { mergedEnd } from './merged-end.js';
 import { mergedPlan } from './merged-plan.js';
 
-/** The runs that a record is made of: itself, unless it was merged. */
+/** Returns the single runs of a merged record, or else the record itself. */
 export const runsIn = (record: RunRecord): readonly RunRecord[] => record.merged?.parts.flatMap(runsIn) ?? [record];
 
 function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: RunStarted): RunRecord {
-  const first = [...parts].sort((a, b) => Date.parse(a.started.at) - Date.parse(b.started.at))[0];
+  const earliest = [...parts].sort((a, b) => Date.parse(a.started.at) - Date.parse(b.started.at))[0];
   const decided = parts.find((part) => part.decided !== undefined)?.decided;
   const planned = mergedPlan(parts);
   const ended = mergedEnd(parts);
   const judged = parts.flatMap((part) => part.judged ?? []);
   const compared = parts.find((part) => part.started.compared !== undefined)?.started.compared;
   return {
-    started: { ...started, at: first?.started.at ?? started.at, ...omitUndefined({ compared }) },
+    started: { ...started, at: earliest?.started.at ?? started.at, ...omitUndefined({ compared }) },
     observations: parts.flatMap(({ observations }) => observations),
     merged: { by, parts },
     ...omitUndefined({ decided, planned }),
@@ -25,7 +25,7 @@ function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: Ru
   };
 }
 
-/** The shards of one run, in their order; a whole run as it is. */
+/** Merges the shards of one run in the order of their numbers. A single run that is not sharded is returned unchanged. */
 function mergeShards(shards: readonly RunRecord[]): RunRecord {
   const [first] = shards;
   if (first === undefined) throw new Error('Failed to merge: there is no shard. Please report this.');
@@ -37,10 +37,10 @@ function mergeShards(shards: readonly RunRecord[]): RunRecord {
 }
 
 /**
- * One record of several: the shards of a run, the same run from several vantage points, or both. Each test case is judged from the responses of its own
- * run, so nothing that one machine saw at another time is mixed in.
+ * Merges the records of a run's shards, of the same run from several locations (vantage points), or both. Each test case is still judged
+ * only from the responses of its own part, so that observations from different machines and times are not mixed.
  *
- * @throws {RecordError} where they do not belong together
+ * @throws {RecordError} if the records do not belong together
  */
 export function mergeRecords(records: readonly RunRecord[]): RunRecord {
   const runs = records.flatMap(runsIn);

@@ -2,32 +2,32 @@ import { omit } from 'es-toolkit';
 import type { RunRecord } from './events.js';
 import { RecordError } from './record-error.js';
 
-const cannotMerge = (why: string, please: string): RecordError => new RecordError(`Failed to merge the records: ${why}. Please ${please}.`);
+const cannotMerge = (why: string, advice: string): RecordError => new RecordError(`Failed to merge the records: ${why}. Please ${advice}.`);
 
-/** How a person finds the record again. */
+/** Names a record in messages: by its path, else by its shard and vantage point, else by its start time. */
 export function nameOf({ path, started: { shard, vantage, at } }: RunRecord): string {
-  const what = [...(shard === undefined ? [] : [`shard ${shard.index} of ${shard.of}`]), ...(vantage === undefined ? [] : [vantage])];
-  return path ?? (what.length === 0 ? `the run of ${at}` : what.join(' from '));
+  const labels = [...(shard === undefined ? [] : [`shard ${shard.index} of ${shard.of}`]), ...(vantage === undefined ? [] : [vantage])];
+  return path ?? (labels.length === 0 ? `the run of ${at}` : labels.join(' from '));
 }
 
-/** Where two records of one run differ although they must not; undefined: nowhere. */
+/** Describes a difference that shows that two records are not shards of the same run. Returns undefined if there is none. */
 function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b, planned: plannedB }: RunRecord): string | undefined {
   if (a.tool !== b.tool) return `aisbf-check ${a.tool} made one and ${b.tool} the other`;
   if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they are of different runs';
   if (a.shard?.of !== b.shard?.of) return `one is of ${a.shard?.of} shards and the other of ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
   if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they were narrowed to different test cases';
-  const [all, others] = [plannedA?.share?.of, plannedB?.share?.of];
-  if (all !== undefined && others !== undefined && all !== others)
-    return `one is a part of ${all} test cases and the other of ${others}: did they find the same contract?`;
-  // The same file may stand elsewhere on each machine.
-  const [one, other] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
-  const keys = new Set([...Object.keys(one ?? {}), ...Object.keys(other ?? {})]);
-  const different = [...keys].filter((key) => JSON.stringify(one?.[key]) !== JSON.stringify(other?.[key]));
+  const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
+  if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
+    return `one is a part of ${totalA} test cases and the other of ${totalB}: did they find the same contract?`;
+  // The path of the cluster file may differ between machines.
+  const [clusterA, clusterB] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
+  const keys = new Set([...Object.keys(clusterA ?? {}), ...Object.keys(clusterB ?? {})]);
+  const different = [...keys].filter((key) => JSON.stringify(clusterA?.[key]) !== JSON.stringify(clusterB?.[key]));
   return different.length === 0 ? undefined : `their cluster files differ in ${different.join(', ')}`;
 }
 
-/** @throws {RecordError} unless they are different shards of one run */
+/** @throws {RecordError} unless the records are different shards of one run */
 export function demandOneRun(records: readonly RunRecord[]): void {
   const [first, ...others] = records;
   const seen = new Map<number, RunRecord>();
@@ -38,9 +38,9 @@ export function demandOneRun(records: readonly RunRecord[]): void {
         `${nameOf(record)} is a whole run`,
         'name the shards of one run (--shard 1/3, 2/3, 3/3), or runs from different places (--vantage NAME)',
       );
-    const twin = seen.get(shard.index);
-    if (twin !== undefined)
-      throw cannotMerge(`${nameOf(twin)} and ${nameOf(record)} are both shard ${shard.index} of ${shard.of}`, 'name each shard once');
+    const duplicate = seen.get(shard.index);
+    if (duplicate !== undefined)
+      throw cannotMerge(`${nameOf(duplicate)} and ${nameOf(record)} are both shard ${shard.index} of ${shard.of}`, 'name each shard once');
     seen.set(shard.index, record);
   }
   for (const other of others) {
@@ -53,20 +53,20 @@ export function demandOneRun(records: readonly RunRecord[]): void {
   }
 }
 
-/** @throws {RecordError} where a record does not say from where it was probed */
+/** @throws {RecordError} unless every record names its vantage point, the location that sent its probes */
 export function demandVantages(records: readonly RunRecord[]): void {
   const nameless = records.find(({ started }) => started.vantage === undefined);
   if (nameless !== undefined)
     throw cannotMerge(`${nameOf(nameless)} does not say from where it was probed, and others do`, 'run it with --vantage NAME');
 }
 
-/** Addresses may differ from place to place; what is at them may not. @throws {RecordError} */
+/** @throws {RecordError} unless all records have the same cluster, node ids and tool version. Addresses may differ between locations. */
 export function demandSameNodes(records: readonly RunRecord[]): void {
-  const subject = ({ started: { cluster } }: RunRecord): string =>
+  const clusterIdentity = ({ started: { cluster } }: RunRecord): string =>
     JSON.stringify([cluster.name, cluster.environment, cluster.nodes.map(({ id }) => id)]);
   const [first, ...others] = records;
   for (const other of others) {
-    if (first !== undefined && subject(first) !== subject(other))
+    if (first !== undefined && clusterIdentity(first) !== clusterIdentity(other))
       throw cannotMerge(
         `${nameOf(first)} and ${nameOf(other)} are of different clusters`,
         'give cluster, environment and nodes the same names in the cluster files of all vantage points',

@@ -1,27 +1,28 @@
 import type { RunEnded, RunRecord, Spent } from './events.js';
 import { nameOf } from './mergeable.js';
 
-/** Parts that began later than this after another had ended may have seen another state of the cluster. */
-const MAX_BETWEEN_MS = 10 * 60_000;
+/** If one part started longer than this after another had ended, the cluster may have changed in between. */
+const MAX_GAP_MS = 10 * 60_000;
 
 type Amount = keyof Spent;
 const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const satisfies readonly Amount[];
 
-/** What several runs took together. */
-export function sumOf(all: readonly Spent[]): Spent {
-  const sums = AMOUNTS.flatMap((name) =>
-    all.some((one) => one[name] !== undefined) ? [[name, all.reduce((sum, one) => sum + (one[name] ?? 0), 0)] as const] : [],
-  );
+/** Adds up what several runs consumed. An optional amount is present if any run has it. */
+export function sumOf(runs: readonly Spent[]): Spent {
+  const presentAmounts = AMOUNTS.filter((name) => runs.some((spent) => spent[name] !== undefined));
+  const sums = presentAmounts.map((name) => [name, runs.reduce((sum, spent) => sum + (spent[name] ?? 0), 0)] as const);
   return { requests: 0, completions: 0, ...Object.fromEntries(sums) };
 }
 
 function timeProblems(parts: readonly RunRecord[]): readonly string[] {
-  const latest = parts.reduce((one, other) => (Date.parse(other.started.at) > Date.parse(one.started.at) ? other : one));
-  const betweenMs = Date.parse(latest.started.at) - Math.min(...parts.map(({ ended }) => Date.parse(ended?.at ?? latest.started.at)));
-  return betweenMs <= MAX_BETWEEN_MS
+  const latest = parts.reduce((latestSoFar, part) =>
+    Date.parse(part.started.at) > Date.parse(latestSoFar.started.at) ? part : latestSoFar,
+  );
+  const gapMs = Date.parse(latest.started.at) - Math.min(...parts.map(({ ended }) => Date.parse(ended?.at ?? latest.started.at)));
+  return gapMs <= MAX_GAP_MS
     ? []
     : [
-        `${nameOf(latest)} began ${Math.round(betweenMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
+        `${nameOf(latest)} began ${Math.round(gapMs / 60_000)} min after another part had ended: what changed in between looks like a difference between them.`,
       ];
 }
 
@@ -34,19 +35,19 @@ function contractProblems(parts: readonly RunRecord[]): readonly string[] {
     : [`The parts were judged by different contracts: ${[...decided].join(', ')}. Please name one in the cluster file.`];
 }
 
-/** The end of all parts together; undefined where one was killed. How each machine was doing is in its own part. */
+/** Builds the `run-ended` event of a merged record, or returns undefined if a part was killed. The health of each machine stays in its part. */
 export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
   const ends = parts.flatMap(({ ended }) => ended ?? []);
   if (ends.length < parts.length || ends.length === 0) return undefined;
-  const at = Math.max(...ends.map((end) => Date.parse(end.at)));
+  const endMs = Math.max(...ends.map((end) => Date.parse(end.at)));
   const interrupted = parts.flatMap((part) =>
     part.ended?.interrupted === undefined ? [] : [`${nameOf(part)}: ${part.ended.interrupted}`],
   );
   const problems = [...new Set([...ends.flatMap((end) => end.problems ?? []), ...timeProblems(parts), ...contractProblems(parts)])];
   return {
     type: 'run-ended',
-    at: new Date(at).toISOString(),
-    durationMs: at - Math.min(...parts.map(({ started }) => Date.parse(started.at))),
+    at: new Date(endMs).toISOString(),
+    durationMs: endMs - Math.min(...parts.map(({ started }) => Date.parse(started.at))),
     spent: sumOf(ends.map(({ spent }) => spent)),
     ...(interrupted.length === 0 ? {} : { interrupted: interrupted.join('; ') }),
     ...(problems.length === 0 ? {} : { problems }),

@@ -1,12 +1,12 @@
 import { pick } from 'es-toolkit';
 import type { Planned, RunRecord } from './events.js';
 
-/** What the parts planned between them, in the order of the whole run. Undefined where none came as far. */
+/** Merges the plans of a record's parts, in the order of the whole run. Returns undefined if no part got as far as planning. */
 export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
   const plans = parts.flatMap(({ planned }) => planned ?? []);
   const [first] = plans;
   if (first === undefined) return undefined;
-  const sum = (countIn: (planned: Planned) => number): number => plans.reduce((all, planned) => all + countIn(planned), 0);
+  const sum = (countIn: (planned: Planned) => number): number => plans.reduce((total, planned) => total + countIn(planned), 0);
   return {
     type: 'planned',
     cells: inOrder(plans, ({ cells }) => cells),
@@ -16,19 +16,23 @@ export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
   };
 }
 
-/** Things of shards, one for each test case, in the order of the whole run. Those of other parts stay one after the other. */
+/**
+ * Merges lists that have one item for each test case of a part. Items of shards are sorted by their index in the plan of the whole run
+ * (`share.places`). Items of other parts follow in their given order.
+ */
 export function inOrder<P extends { readonly share?: Planned['share'] }, T>(
   parts: readonly P[],
-  thingsOf: (part: P) => readonly T[],
+  itemsOf: (part: P) => readonly T[],
 ): readonly T[] {
-  const placed = new Map<number, T>();
-  const rest: T[] = [];
+  const byPlanIndex = new Map<number, T>();
+  const unindexed: T[] = [];
   for (const part of parts) {
-    for (const [at, thing] of thingsOf(part).entries()) {
-      const place = part.share?.places[at];
-      if (place === undefined) rest.push(thing);
-      else placed.set(place, thing);
+    for (const [index, item] of itemsOf(part).entries()) {
+      const planIndex = part.share?.places[index];
+      if (planIndex === undefined) unindexed.push(item);
+      else byPlanIndex.set(planIndex, item);
     }
   }
-  return [...[...placed].sort(([a], [b]) => a - b).map(([, thing]) => thing), ...rest];
+  const sorted = [...byPlanIndex].sort(([a], [b]) => a - b).map(([, item]) => item);
+  return [...sorted, ...unindexed];
 }

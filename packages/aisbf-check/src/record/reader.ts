@@ -22,8 +22,8 @@ import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
 
-/** One run of a file. */
-interface Parts {
+/** The events of one run, collected while a file is read. */
+interface CollectedRun {
   readonly started: RunStarted;
   decided?: ContractDecided;
   planned?: Planned;
@@ -36,10 +36,10 @@ interface Parts {
 const redactorOf = oncePer((started: RunStarted) => new Redactor([], started));
 
 /**
- * Reads a run record back, a merged one, or an export of one. A last line that was torn off by a kill is left out. Secrets of the embedded cluster come
- * back without values, and secrets that earlier versions recorded from responses are redacted.
+ * Reads a run record, which may be merged or exported. It ignores a truncated last line, which a killed run leaves. The secrets of the
+ * cluster have no values, and secrets that earlier versions recorded from responses are redacted.
  *
- * @throws {RecordError} where the file cannot be read, is too large, is no record, or is of another version
+ * @throws {RecordError} if the file is unreadable, too large, not a record, or of another format version
  */
 export async function readRecord(path: string): Promise<RunRecord> {
   const runs = await readRuns(path);
@@ -48,11 +48,11 @@ export async function readRecord(path: string): Promise<RunRecord> {
   return { ...(others.length === 0 ? first : mergeRecords(runs)), path };
 }
 
-async function readRuns(path: string): Promise<readonly Parts[]> {
-  const runs: Parts[] = [];
+async function readRuns(path: string): Promise<readonly CollectedRun[]> {
+  const runs: CollectedRun[] = [];
   try {
     await checkFileSize(path);
-    for await (const json of jsonValues(linesOf(path))) take(runs, json, path);
+    for await (const json of jsonValues(linesOf(path))) addJsonValue(runs, json, path);
     checkHeapToJudge(runs);
     return runs;
   } catch (cause) {
@@ -62,23 +62,23 @@ async function readRuns(path: string): Promise<readonly Parts[]> {
 }
 
 /**
- * Reads only how a run began: a folder may hold the records of a year. Of a merged record it is the start of its first part.
+ * Reads only the first event of a record, which is fast enough for a folder with a year of them. For a merged record it is that of the first part.
  *
- * @returns undefined where the file is no record, or cannot be read
+ * @returns undefined if the file is unreadable or not a record
  */
 export async function readStart(path: string): Promise<RunStarted | undefined> {
   try {
-    for await (const json of jsonValues(linesOf(path))) return startedOf(eventsIn(json)[0]);
+    for await (const json of jsonValues(linesOf(path))) return parseRunStarted(eventsIn(json)[0]);
   } catch {
-    // Some other file.
+    // The file is not a record.
   }
   return undefined;
 }
 
-/** A record from its events, as {@link readRecord} gives it. @throws where they are none, or the first one is not the start */
+/** Builds a record from its events, as {@link readRecord} does. @throws if there are none, or if the first is not `run-started` */
 export function recordOf(events: Iterable<unknown>): RunRecord {
-  const runs: Parts[] = [];
-  for (const event of events) takeEvent(runs, event);
+  const runs: CollectedRun[] = [];
+  for (const event of events) addEvent(runs, event);
   const [first, ...others] = runs;
   if (first === undefined) throw new Error('Failed to make a record: it has no events.');
   return others.length === 0 ? first : mergeRecords(runs);
@@ -90,24 +90,24 @@ function eventsIn(json: JsonValue): readonly unknown[] {
   return Array.isArray(json.value) ? json.value : [json.value];
 }
 
-function take(runs: Parts[], json: JsonValue, path: string): void {
+function addJsonValue(runs: CollectedRun[], json: JsonValue, path: string): void {
   try {
-    for (const event of eventsIn(json)) takeEvent(runs, event);
+    for (const event of eventsIn(json)) addEvent(runs, event);
   } catch (cause) {
-    throw notARecord(path, `line ${json.line}: ${sayWhy(cause)}`, cause);
+    throw notARecord(path, `line ${json.line}: ${describeError(cause)}`, cause);
   }
 }
 
 const isStart = (json: unknown): boolean => typeof json === 'object' && json !== null && 'type' in json && json.type === 'run-started';
 
 /** A merged record holds one run after the other. */
-function takeEvent(runs: Parts[], json: unknown): void {
+function addEvent(runs: CollectedRun[], json: unknown): void {
   const run = runs.at(-1);
-  if (run === undefined || isStart(json)) runs.push({ started: startedOf(json), observations: [] });
-  else takeLater(run, json);
+  if (run === undefined || isStart(json)) runs.push({ started: parseRunStarted(json), observations: [] });
+  else addLaterEvent(run, json);
 }
 
-function startedOf(json: unknown): RunStarted {
+function parseRunStarted(json: unknown): RunStarted {
   const version = z.looseObject({ record: z.number() }).safeParse(json);
   if (version.success && version.data.record !== RECORD_VERSION) {
     throw new Error(`it is of version ${version.data.record}, and this program reads version ${RECORD_VERSION}`);
@@ -116,33 +116,34 @@ function startedOf(json: unknown): RunStarted {
   return { ...started, cluster: reviveCluster(started.cluster) };
 }
 
-function takeLater(parts: Parts, json: unknown): void {
-  const event = redactStoredEvent(laterEvent.parse(json), redactorOf(parts.started));
+function addLaterEvent(run: CollectedRun, json: unknown): void {
+  const event = redactStoredEvent(laterEvent.parse(json), redactorOf(run.started));
   switch (event.type) {
     case 'observed':
-      parts.observations.push(inTodaysWords(event.observation));
+      run.observations.push(inTodaysWords(event.observation));
       break;
     case 'planned':
-      parts.planned = event;
+      run.planned = event;
       break;
     case 'repeated':
-      parts.repeated ??= [];
-      parts.repeated.push(event);
+      run.repeated ??= [];
+      run.repeated.push(event);
       break;
     case 'judged':
-      parts.judged ??= [];
-      parts.judged.push(event);
+      run.judged ??= [];
+      run.judged.push(event);
       break;
     case 'contract-decided':
-      parts.decided = event;
+      run.decided = event;
       break;
     case 'run-ended':
-      parts.ended = event;
+      run.ended = event;
       break;
   }
 }
 
-const sayWhy = (cause: unknown): string => (cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : messageOf(cause));
+const describeError = (cause: unknown): string =>
+  cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : messageOf(cause);
 
 const notARecord = (path: string, why: string, cause?: unknown): RecordError =>
   new RecordError(`Failed to read the run record ${path}: ${why}. Please name a record that this version of aisbf-check wrote.`, {

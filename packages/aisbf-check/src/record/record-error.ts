@@ -3,5 +3,5 @@ export class RecordError extends Error {
   override readonly name = 'RecordError';
 }
 
-/** The message of whatever was thrown. */
+/** Returns the message of a thrown value, which need not be an `Error`. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));

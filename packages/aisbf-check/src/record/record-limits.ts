@@ -18,9 +18,9 @@ export class RecordTooLarge extends Error {
   override readonly name = 'RecordTooLarge';
 }
 
-const overLimit = (what: string): RecordTooLarge =>
+const overLimit = (reason: string): RecordTooLarge =>
   new RecordTooLarge(
-    `${what} (aisbf-check explain limits). Please check that it is a run record, or split the run with --node or --route.`,
+    `${reason} (aisbf-check explain limits). Please check that it is a run record, or split the run with --node or --route.`,
   );
 
 export function checkBytes(bytes: number): void {
@@ -42,7 +42,7 @@ export function checkHeapToJudge(runs: readonly { readonly observations: readonl
   checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * JUDGING_BYTES_PER_OBSERVATION);
 }
 
-/** V8's own figure includes the young generation, which holds nothing for long. So the option counts where it is given. */
+/** V8's reported limit includes the young generation, which cannot hold a record. So `--max-old-space-size` is used if it is set. */
 function heapLimit(): number {
   const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
   const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];

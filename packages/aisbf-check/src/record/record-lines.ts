@@ -5,34 +5,38 @@ import { encodingOf } from '../cluster-file/decode-text.js';
 import { messageOf, RecordError } from './record-error.js';
 import { checkBytes, checkLines, checkValueLength, RecordTooLarge } from './record-limits.js';
 
-const GZIP = '1f8b';
-/** By their first bytes. GitHub hands out artifacts as ZIP. */
-const ARCHIVES = { ZIP: '504b0304', Zstandard: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', '7z': '377abcaf' };
+const GZIP_SIGNATURE = '1f8b';
+/** The first bytes of archive formats that must be unpacked by hand. GitHub delivers artifacts as ZIP. */
+const ARCHIVE_SIGNATURES = { ZIP: '504b0304', Zstandard: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', '7z': '377abcaf' };
 
 /** With the default of 16 kB, unpacking takes several times as long. */
-const CHUNKS = { chunkSize: 256 * 1024 };
+const UNPACK_OPTIONS = { chunkSize: 256 * 1024 };
 
 const unreadable = (path: string, why: string, advice: string, cause?: unknown): RecordError =>
   new RecordError(`Failed to read the run record ${path}: ${why}. Please ${advice}.`, { cause });
 
-/** The file is opened once: it may be a pipe. */
+/** Reads a file, and unpacks gzip and Brotli. It opens the file only once, because it may be a pipe. */
 async function* bytesOf(path: string): AsyncIterable<Buffer> {
   const file = createReadStream(path);
   try {
     const chunks: AsyncIterableIterator<Buffer> = file[Symbol.asyncIterator]();
     const first = await chunks.next();
     if (first.done) return;
-    const all = (async function* () {
+    const allChunks = (async function* () {
       yield first.value;
       yield* chunks;
     })();
     const start = first.value.toString('hex', 0, 4);
-    const [archive] = Object.entries(ARCHIVES).find(([, mark]) => start.startsWith(mark)) ?? [];
+    const [archive] = Object.entries(ARCHIVE_SIGNATURES).find(([, signature]) => start.startsWith(signature)) ?? [];
     if (archive !== undefined) throw unreadable(path, `it is packed with ${archive}`, 'unpack it first');
-    if (!start.startsWith(GZIP) && !path.endsWith('.br')) return yield* all;
+    if (!start.startsWith(GZIP_SIGNATURE) && !path.endsWith('.br')) return yield* allChunks;
     const { createBrotliDecompress, createGunzip } = await import('node:zlib');
     // An error destroys the last stream, and so is thrown here.
-    yield* pipeline(all, start.startsWith(GZIP) ? createGunzip(CHUNKS) : createBrotliDecompress(CHUNKS), () => undefined);
+    yield* pipeline(
+      allChunks,
+      start.startsWith(GZIP_SIGNATURE) ? createGunzip(UNPACK_OPTIONS) : createBrotliDecompress(UNPACK_OPTIONS),
+      () => undefined,
+    );
   } finally {
     file.destroy();
   }
@@ -42,9 +46,9 @@ const LINE_FEED = 0x0a;
 
 function countLineFeeds(bytes: Buffer): number {
   let count = 0;
-  for (let at = bytes.indexOf(LINE_FEED); at !== -1; at = bytes.indexOf(LINE_FEED, at)) {
+  for (let index = bytes.indexOf(LINE_FEED); index !== -1; index = bytes.indexOf(LINE_FEED, index)) {
     // A call of `indexOf` for each of many empty lines would be slow.
-    for (; bytes[at] === LINE_FEED; at++) count++;
+    for (; bytes[index] === LINE_FEED; index++) count++;
   }
   return count;
 }
@@ -68,7 +72,7 @@ export async function checkFileSize(path: string): Promise<void> {
       checkLines(lines);
     }
   } catch (error) {
-    // Reading the file meets every other error again, and explains it.
+    // Any other error occurs again when the file is read, and is explained there.
     if (error instanceof RecordTooLarge) throw error;
   }
 }
@@ -77,7 +81,7 @@ async function* textOf(path: string): AsyncIterable<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let size = 0;
   try {
-    // Never flushed: a kill may have cut the last character.
+    // The decoder is never flushed, because a killed run may have left half a character at the end.
     for await (const bytes of bytesOf(path)) {
       size += bytes.length;
       checkBytes(size);
@@ -92,30 +96,30 @@ async function* textOf(path: string): AsyncIterable<string> {
   }
 }
 
-/** The lines of a record in batches, also if it was compressed or saved on another system. @throws {RecordError | RecordTooLarge} */
+/** Reads the lines of a run record in batches, whatever its compression, encoding and line breaks. @throws {RecordError | RecordTooLarge} */
 export const linesOf = (path: string): AsyncIterable<readonly string[]> => splitLines(textOf(path));
 
 export async function* splitLines(chunks: AsyncIterable<string>): AsyncIterable<readonly string[]> {
-  // The pieces of a line that has not ended: joined once, as a line may be many times longer than what is read at a time.
-  let open: string[] = [];
-  let openLength = 0;
+  // The pieces of the unfinished line are joined only once, because a line may span many chunks.
+  let pendingPieces: string[] = [];
+  let pendingLength = 0;
   let lineCount = 0;
   let isAfterReturn = false;
   for await (const chunk of chunks) {
     const text = isAfterReturn && chunk.startsWith('\n') ? chunk.slice(1) : chunk;
     isAfterReturn = chunk.endsWith('\r');
     const [end = '', ...lines] = text.split(text.includes('\r') ? /\r\n?|\n/ : '\n');
-    open.push(end);
-    openLength += end.length;
+    pendingPieces.push(end);
+    pendingLength += end.length;
     lineCount += lines.length;
-    checkValueLength(openLength);
+    checkValueLength(pendingLength);
     checkLines(lineCount);
     const next = lines.pop();
     if (next === undefined) continue;
-    const first = open.join('');
-    open = [next];
-    openLength = next.length;
+    const first = pendingPieces.join('');
+    pendingPieces = [next];
+    pendingLength = next.length;
     yield [first, ...lines];
   }
-  yield [open.join('')];
+  yield [pendingPieces.join('')];
 }

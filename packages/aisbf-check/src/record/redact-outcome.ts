@@ -5,14 +5,14 @@ import { BODY_CAP, capBody } from './body-cap.js';
 import type { Redactor } from './redact.js';
 
 /**
- * What is judged as a whole is kept as a whole: JSON and streams of a successful response. Of pages and of errors, which may repeat what was sent, the
- * beginning says enough. The runner's own limit holds for all.
+ * Checks need the whole body of a successful JSON or stream response. For pages and errors, which may echo the request, the beginning is
+ * enough. The runner's size limit applies to every body before this.
  */
 const isKeptWhole = ({ status, headers: { 'content-type': type = '' } }: HttpResponse): boolean =>
   status === 200 && (maybeJson(type) || type.startsWith('text/event-stream'));
 
-function httpResponse(response: HttpResponse, redactor: Redactor): HttpResponse {
-  // Redacted before it is cut: half a token must not stay behind at the edge.
+function redactHttpResponse(response: HttpResponse, redactor: Redactor): HttpResponse {
+  // Redact first: truncating could leave half a token, which would no longer be recognised.
   const body = capBody(redactor.text(response.body), isKeptWhole(response) ? Number.POSITIVE_INFINITY : BODY_CAP);
   const { servedBy } = response;
   return {
@@ -24,37 +24,37 @@ function httpResponse(response: HttpResponse, redactor: Redactor): HttpResponse 
   };
 }
 
-function sqlResponse(response: SqlResponse, redactor: Redactor): SqlResponse {
+function redactSqlResponse(response: SqlResponse, redactor: Redactor): SqlResponse {
   const rows = response.rows.map((row) =>
     mapValues(row, (value, column) => (typeof value === 'string' ? redactor.field(String(column), value) : value)),
   );
   return { ...response, rows };
 }
 
-function cleanWatch(watch: StoreWatch, redactor: Redactor): StoreWatch {
-  const clean = (words: readonly string[]): readonly string[] => words.map((one) => redactor.text(one));
+function redactWatch(watch: StoreWatch, redactor: Redactor): StoreWatch {
+  const redactAll = (messages: readonly string[]): readonly string[] => messages.map((message) => redactor.text(message));
   const { writes, lost } = watch;
-  return { ...watch, writes: { ...writes, words: clean(writes.words) }, lost: { ...lost, words: clean(lost.words) } };
+  return { ...watch, writes: { ...writes, words: redactAll(writes.words) }, lost: { ...lost, words: redactAll(lost.words) } };
 }
 
-function cleanResponse(response: Response, redactor: Redactor): Response {
+function redactResponse(response: Response, redactor: Redactor): Response {
   switch (response.kind) {
     case 'http':
-      return httpResponse(response, redactor);
+      return redactHttpResponse(response, redactor);
     case 'sql':
-      return sqlResponse(response, redactor);
+      return redactSqlResponse(response, redactor);
     case 'redis': {
       const { keys, counts, watch } = response;
-      const named = counts && Object.fromEntries(Object.entries(counts).map(([prefix, count]) => [redactor.text(prefix), count]));
+      const redactedCounts = counts && Object.fromEntries(Object.entries(counts).map(([prefix, count]) => [redactor.text(prefix), count]));
       return {
         ...response,
         ...(keys ? { keys: keys.map((key) => redactor.text(key)) } : {}),
-        ...(named ? { counts: named } : {}),
-        ...(watch ? { watch: cleanWatch(watch, redactor) } : {}),
+        ...(redactedCounts ? { counts: redactedCounts } : {}),
+        ...(watch ? { watch: redactWatch(watch, redactor) } : {}),
       };
     }
     case 'tls':
-      // Names and dates that anybody is shown who knocks.
+      // A certificate is public.
       return response;
     case 'bracket':
       return {
@@ -75,11 +75,11 @@ function cleanResponse(response: Response, redactor: Redactor): Response {
   }
 }
 
-/** An outcome as it may be recorded, and as it is judged: without secrets, its body cut at the record's cap. */
+/** Removes secrets from the outcome of a probe and truncates its body. Both the run record and the checks get only this form. */
 export function redactOutcome(outcome: Outcome, redactor: Redactor): Outcome {
   switch (outcome.kind) {
     case 'answered':
-      return { kind: 'answered', answer: cleanResponse(outcome.answer, redactor) };
+      return { kind: 'answered', answer: redactResponse(outcome.answer, redactor) };
     case 'unanswered':
       return { ...outcome, message: redactor.text(outcome.message).slice(0, 1000) };
     case 'withheld':

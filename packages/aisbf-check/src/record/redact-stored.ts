@@ -9,12 +9,12 @@ import { titleOf } from './in-todays-words.js';
 import type { Redactor } from './redact.js';
 import { redactOutcome } from './redact-outcome.js';
 
-/** What built-in checks have used to tell apart two reads of the same Redis key. */
+/** The values that built-in checks have hashed into a probe's key to distinguish two reads of the same Redis key. */
 const REDIS_READ_VARIANTS = [0, 'still-there'];
 
 /**
- * A key of the response cache contains the provider's endpoint. The probe gets the key that a check computes from the redacted endpoint, so its
- * result is still found. The former key must go: its digest has no secret key, and would confirm a guessed password.
+ * A Redis key of the response cache contains the provider's endpoint, which may contain a password. The probe's own key is recomputed from
+ * the redacted endpoint, as checks compute it. The old probe key must not stay, because its plain hash could confirm a guessed password.
  */
 function redactRedisRequest(request: RedisRequest, redactor: Redactor): RedisRequest {
   if (!('key' in request.op)) return request;

@@ -18,7 +18,7 @@ test.each([
     `within longer base64, shifted by ${shift}`,
     Buffer.from(`${'x'.repeat(shift)}${token}y`).toString('base64'),
   ]),
-])('a token is taken out: %s', (_form, text) => {
+])('a token is redacted: %s', (_form, text) => {
   const clean = redactor.text(`before ${text} after`);
   expect(clean).toContain('TOKEN');
   expect(clean).not.toContain(text);
@@ -28,7 +28,7 @@ test("a store's password is a secret by itself, as written and decoded", () => {
   expect(redactor.text('using p@ss-word-1 or p%40ss-word-1')).not.toMatch(/ss-word/);
 });
 
-test('a short password is taken out where it is used as one, and nowhere else', () => {
+test('a short password is redacted only where it is used as a credential', () => {
   const short = new Redactor([new Secret('DB', 'mysql://aisbf:pw@db/x')]);
   expect(short.text('mysql://aisbf:pw@db/y pwd')).toBe(`mysql://aisbf:${named('DB')}@db/y pwd`);
 });
@@ -41,7 +41,7 @@ test('headers that carry credentials are dropped', () => {
   expect(redactor.headers({ 'Set-Cookie': 'session=1', authorization: 'x', 'x-echo': token })).toEqual({ 'x-echo': named('TOKEN') });
 });
 
-test('a body is cut at the cap, never within a character', () => {
+test('a body is truncated at the limit, never within a character', () => {
   expect(capBody('ä'.repeat(10), 5)).toEqual({ text: 'ää', truncated: true });
   expect(capBody('ääää', 8)).toEqual({ text: 'ääää', truncated: false });
 });

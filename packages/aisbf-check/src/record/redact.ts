@@ -2,8 +2,8 @@ import type { Secret } from '../model/secret.js';
 import { formsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 
-/** Shortest value that is replaced wherever it stands; a shorter one would tear ordinary words out of the answers. */
-const ANYWHERE_FROM = 8;
+/** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
+const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
 
 /** Headers that carry credentials; they are dropped, not redacted. */
 export const DROPPED_HEADERS: ReadonlySet<string> = new Set([
@@ -29,13 +29,13 @@ export class Redactor {
   #asCredential: RegExp | undefined;
   readonly #foreign: ForeignSecrets;
 
-  /** @param run the run that digests are keyed for; left out: the digests of this instance match no others */
+  /** @param run determines the key of the digests; without it, the digests of this instance match no others */
   constructor(secrets: Iterable<Secret> = [], run?: RedactedRun) {
     this.#foreign = new ForeignSecrets(run);
     for (const secret of secrets) this.add(secret);
   }
 
-  /** From now on the value, and its usual encodings, come out as the secret's name. A store URL's password counts as a secret too. */
+  /** Replaces the value and its usual encodings with the secret's name from now on. The password in a URL is also replaced by itself. */
   add(secret: Secret): void {
     this.#replace(secret.reveal(), String(secret));
   }
@@ -49,20 +49,20 @@ export class Redactor {
 
   #replace(value: string, replacement: string): void {
     for (const form of formsOf(value)) {
-      const names = form.length < ANYWHERE_FROM ? this.#shortNames : this.#names;
+      const names = form.length < MIN_LENGTH_TO_REPLACE_ANYWHERE ? this.#shortNames : this.#names;
       if (!names.has(form)) names.set(form, replacement);
     }
     this.#anywhere = alternation(this.#names, (forms) => `(?:${forms})`);
-    // A short password is only known as one where it is used as one.
+    // A short secret is replaced only after `Bearer`, or as the password of a URL.
     this.#asCredential = alternation(this.#shortNames, (forms) => `(?<=[Bb]earer )(?:${forms})(?=$|[\\s"',;])|(?<=:)(?:${forms})(?=@)`);
   }
 
-  /** The text with every secret replaced. */
+  /** Returns the text with every secret replaced. */
   text(text: string): string {
     return this.#foreign.redact(this.#withoutOwnSecrets(text));
   }
 
-  /** The value of a header or a column with every secret replaced: all of it, if the name is key-like. */
+  /** Redacts the value of a header or column. If the name suggests a secret, the whole value is replaced. */
   field(name: string, value: string): string {
     return this.#foreign.redactField(name, this.#withoutOwnSecrets(value));
   }
@@ -79,7 +79,7 @@ export class Redactor {
     return clean;
   }
 
-  /** The same names, values redacted, without those that carry credentials. */
+  /** Redacts the values of headers, and drops the headers that carry credentials. */
   headers(headers: Readonly<Record<string, string>>): Record<string, string> {
     const kept: Record<string, string> = {};
     for (const name of Object.keys(headers)) {

@@ -7,14 +7,14 @@ import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import { planRun } from '../probe/plan.js';
 
-/** An id as released versions spell it in JUnit, Allure and histories. Not `caseId`, which is held to it. */
+/** Builds an id as released versions do in JUnit, Allure and histories. It does not use `caseId`, which is tested against it. */
 const releasedId = ({ check, node, identity, route, entry, part }: TestCase): string =>
   [check, node, identity, route, entry, part].map((field) => encodeURIComponent(field ?? '-')).join('/');
 
 const RECORDS = releasedRecords(join(import.meta.dirname, '../../../../fixtures/released'));
 
 describe('records of released commits', () => {
-  test.each(RECORDS.map((one) => [one.name, one] as const))('%s gives what it gave', (_, { record, expected }) => {
+  test.each(RECORDS.map((one) => [one.name, one] as const))('%s still gives the same results', (_, { record, expected }) => {
     expect(saidOf(judged(record).document)).toEqual(expected);
   });
 
@@ -24,7 +24,7 @@ describe('records of released commits', () => {
     expect(record.planned?.cells.map(releasedId).filter((id) => !today.has(id))).toEqual([]);
   });
 
-  test('whatever they sent leads to its results, in whatever words it is asked today', () => {
+  test('every recorded probe is still matched to its results, even if its wording has changed', () => {
     expect(lostKinds(RECORDS.map(({ record }) => judged(record)))).toEqual([]);
   });
 });

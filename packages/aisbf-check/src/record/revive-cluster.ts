@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { Secret } from '../model/secret.js';
 
-/** A secret as the record has it: its name only. It comes back without a value, so nothing can be sent with it. */
+/** A record stores only the name of a secret. It is restored with an empty value, so no request can be sent with it. */
 const secret = z.string().transform((text) => new Secret(text.replace(/^\$\{(.*)\}$/s, '$1'), ''));
 const identity = z.looseObject({ id: z.string(), kind: z.enum(['global', 'user']), token: secret });
 const named = z.looseObject({ id: z.string() });
@@ -30,7 +30,7 @@ const shape = z.looseObject({
   rateLimit: z.looseObject({ identity }).exactOptional(),
   routes: z.array(named),
   consistency: z.array(named),
-  // Older records have no time of observation.
+  // Older records lack `observeMs`.
   limits: z.looseObject({ observeMs: z.number().default(0) }),
   allow: z.array(z.string()),
   waivers: z.array(z.looseObject({ finding: z.string() })),
@@ -38,7 +38,7 @@ const shape = z.looseObject({
 
 const isCluster = (value: unknown): value is Cluster => typeof value === 'object' && value !== null && 'limits' in value;
 
-/** The cluster of a record, its secrets as empty {@link Secret}s that print as before. @throws {z.ZodError} where it is no cluster */
+/** Restores the cluster from the JSON of a run record. Its secrets keep their names, but have no values. @throws {z.ZodError} if it is invalid */
 export function reviveCluster(json: unknown): Cluster {
   const revived: unknown = shape.parse(json);
   if (!isCluster(revived)) throw new Error('its cluster is incomplete');

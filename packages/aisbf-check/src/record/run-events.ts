@@ -1,6 +1,6 @@
 import type { RunEvent, RunRecord } from './events.js';
 
-/** The events of a record as a run writes them. Those of a merged one are the events of its parts, one part after the other. */
+/** Turns a record back into the events that a run writes. A merged record yields the events of its parts, one part after the other. */
 export function* runEvents(record: RunRecord): Iterable<RunEvent> {
   const { started, decided, planned, observations, repeated = [], judged = [], ended, merged } = record;
   if (merged !== undefined) {

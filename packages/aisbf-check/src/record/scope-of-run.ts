@@ -2,15 +2,15 @@ import { digest } from '../model/key.js';
 import { shellQuote } from '../model/shell-quote.js';
 import type { RunStarted } from './events.js';
 
-/** What says of a run that it is not of the whole cluster. */
+/** The fields that show that a run covered only a part of the cluster. */
 export type Narrowed = Pick<RunStarted, 'selection' | 'shard' | 'vantage' | 'replayOf'>;
 
 /**
- * Which checks a run had: those that were named, or those that were skipped if they are fewer.
+ * Describes the checks of a run as `--check`, or as `--skip` if that list is shorter.
  *
- * @param all ids of the checks that the cluster has
+ * @param all the ids of all checks of the cluster
  */
-function checkWords(selected: readonly string[], all: readonly string[]): readonly string[] {
+function checkOptions(selected: readonly string[], all: readonly string[]): readonly string[] {
   const skipped = all.filter((id) => !selected.includes(id));
   if (skipped.length > 0 && skipped.length < selected.length) return [`--skip ${skipped.toSorted().join()}`];
   return [`--check ${selected.toSorted().join()}`];
@@ -19,7 +19,7 @@ function checkWords(selected: readonly string[], all: readonly string[]): readon
 const MAX_NAMED_SPECS = 3;
 
 /** The scope becomes a label of metrics, so a long list of names is replaced with its digest. */
-function specWords(names: readonly string[]): readonly string[] {
+function specOptions(names: readonly string[]): readonly string[] {
   const sorted = names.toSorted();
   return sorted.length > MAX_NAMED_SPECS
     ? [`${sorted.length} specs (${digest(sorted, 8)})`]
@@ -27,23 +27,19 @@ function specWords(names: readonly string[]): readonly string[] {
 }
 
 /**
- * What a run was narrowed to, in the words of a command line: `--node aisbf-3`. Empty: nothing, it is of the whole cluster. Equal for the same run
- * made again.
+ * Describes the filters of a run as command line options, such as `--node aisbf-3`. The text is empty for a run of the whole cluster, and is
+ * the same whenever the run is repeated.
  *
- * @param checks those that the cluster has
+ * @param checks all checks of the cluster
  */
 export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
-  // Which of its test cases are repeated follows from that record.
+  // The original record determines the test cases of a replay, so its name is enough.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
   const { check, spec, ...others } = selection ?? {};
+  const checkIds = checks.map(({ id }) => id);
   return [
-    ...(spec === undefined ? [] : specWords(spec)),
-    ...(check === undefined || spec !== undefined
-      ? []
-      : checkWords(
-          check,
-          checks.map(({ id }) => id),
-        )),
+    ...(spec === undefined ? [] : specOptions(spec)),
+    ...(check === undefined || spec !== undefined ? [] : checkOptions(check, checkIds)),
     ...Object.entries(others).map(([name, ids]) => `--${name} ${ids.toSorted().join()}`),
     ...(vantage === undefined ? [] : [`--vantage ${vantage}`]),
     ...(shard === undefined ? [] : [`--shard ${shard.index}/${shard.of}`]),

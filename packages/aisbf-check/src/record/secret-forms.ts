@@ -1,9 +1,9 @@
-/** Shortest piece of a base64 text that is taken for the secret's. */
-const MIN_PIECE = 11;
+/** A shorter piece of base64 could match other text by chance. */
+const MIN_PIECE_LENGTH = 11;
 
 /**
- * How a secret's value may turn up in an answer: plain, URL-encoded, escaped in JSON, in base64 (also in the middle of a longer
- * base64 text) and, of a URL, its password alone.
+ * Returns the forms in which a secret may appear in a response: plain, URL-encoded, escaped for JSON, and in base64, also within a longer
+ * base64 text. If the secret is a URL, the forms of its password are included.
  */
 export function formsOf(value: string): readonly string[] {
   if (value === '') return [];
@@ -12,26 +12,26 @@ export function formsOf(value: string): readonly string[] {
 }
 
 function encodingsOf(text: string): readonly string[] {
-  const whole = Buffer.from(text, 'utf8');
+  const bytes = Buffer.from(text, 'utf8');
   return [
     encodeURIComponent(text),
-    // As a form has it.
+    // HTML forms encode some characters differently.
     new URLSearchParams([['', text]]).toString().slice(1),
     JSON.stringify(text).slice(1, -1),
-    whole.toString('base64'),
-    whole.toString('base64url'),
-    ...[0, 1, 2].flatMap((shift) => piecesAt(whole, shift)),
+    bytes.toString('base64'),
+    bytes.toString('base64url'),
+    ...[0, 1, 2].flatMap((shift) => base64PiecesAt(bytes, shift)),
   ];
 }
 
-/** The characters that depend on the value alone when it starts `shift` bytes into a group of three. */
-function piecesAt(value: Buffer, shift: number): readonly string[] {
+/** Base64 encodes groups of 3 bytes. Returns the characters that depend only on the value, if it starts `shift` bytes into a group. */
+function base64PiecesAt(value: Buffer, shift: number): readonly string[] {
   const shifted = Buffer.concat([Buffer.alloc(shift), value]);
   const from = shift === 0 ? 0 : 4;
   const to = Math.floor(shifted.length / 3) * 4;
   return [shifted.toString('base64'), shifted.toString('base64url')]
     .map((text) => text.slice(from, to))
-    .filter((piece) => piece.length >= MIN_PIECE);
+    .filter((piece) => piece.length >= MIN_PIECE_LENGTH);
 }
 
 function passwordsOf(value: string): readonly string[] {
@@ -45,7 +45,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // Not URL-encoded after all: the text as written is what would turn up.
+    // The text is not percent-encoded, so it would appear as it is.
     return text;
   }
 }

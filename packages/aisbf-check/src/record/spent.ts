@@ -10,29 +10,29 @@ interface CountedProbe {
   readonly outcome: Observation['outcome'];
 }
 
-/** Requests that were sent, without statements on the stores, which cost nothing. */
-const sentIn = ({ observations }: Pick<RunRecord, 'observations'>): readonly CountedProbe[] =>
+/** Returns the HTTP requests that were sent. Commands to MySQL and Redis cost nothing, so they are not counted. */
+const sentRequests = ({ observations }: Pick<RunRecord, 'observations'>): readonly CountedProbe[] =>
   observations.flatMap(({ question, outcome }) =>
     question.kind === 'http' && outcome.kind !== 'withheld' ? [{ request: question, outcome }] : [],
   );
 
-/** Of a shard's requests: what they have in common with those of others. Each shard marks what it sends by digests of its own seed. */
-const unmarked = ({ to, bearer, method, path, body, form, chat }: HttpRequest, seed: string): string =>
+/** Returns a key that is equal for the same request in different shards. It removes the seed and the hashes with which each shard marks its requests. */
+const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: HttpRequest, seed: string): string =>
   JSON.stringify([to, bearer, method, path, body, form, chat?.variant])
     .replaceAll(seed, '')
     .replaceAll(/[0-9a-f]{10,}/g, '');
 
-/** What several shards sent although one of them would have been enough: some need the same listings and control chats. */
-function sentAgain(shards: readonly RunRecord[]): readonly CountedProbe[] {
-  const most = new Map<string, number>();
+/** Returns the requests that an earlier shard had already sent. Shards often need the same listings and control chats. */
+function duplicateRequests(shards: readonly RunRecord[]): readonly CountedProbe[] {
+  const maxCountInAnyShard = new Map<string, number>();
   return shards.flatMap((shard) => {
-    const own = new Map<string, number>();
-    return sentIn(shard).filter(({ request }) => {
-      const name = unmarked(request, shard.started.seed);
-      const times = (own.get(name) ?? 0) + 1;
-      own.set(name, times);
-      if (times <= (most.get(name) ?? 0)) return true;
-      most.set(name, times);
+    const countInShard = new Map<string, number>();
+    return sentRequests(shard).filter(({ request }) => {
+      const key = shardIndependentKey(request, shard.started.seed);
+      const times = (countInShard.get(key) ?? 0) + 1;
+      countInShard.set(key, times);
+      if (times <= (maxCountInAnyShard.get(key) ?? 0)) return true;
+      maxCountInAnyShard.set(key, times);
       return false;
     });
   });
@@ -43,20 +43,20 @@ const count = (sent: readonly CountedProbe[]): Spent => ({
   completions: sent.filter(({ request }) => request.chat !== undefined).length,
 });
 
-/** What a run sent. One that was killed left no sum, so its record is counted. */
-export const spentBy = (record: RunRecord): Spent => record.ended?.spent ?? count(sentIn(record));
+/** Returns what a run consumed. A killed run wrote no total, so the requests in its record are counted. */
+export const spentBy = (record: RunRecord): Spent => record.ended?.spent ?? count(sentRequests(record));
 
-/** What the results of a run needed: what it sent, but what several shards sent counts once, so that it is the same in however many shards it ran. */
+/** Returns what a run consumed, without the duplicates between shards. The result does not depend on the number of shards. */
 export function neededBy(record: RunRecord): Spent {
   const { merged, started } = record;
   const spent = spentBy(record);
   if (merged === undefined) return spent;
   if (merged.by === 'vantage') return sumOf(merged.parts.map(neededBy));
-  const again = sentAgain(merged.parts);
-  const { requests, completions } = count(again);
-  const once = { requests: spent.requests - requests, completions: spent.completions - completions };
-  if (spent.tokens === undefined) return once;
-  const tokens = again.reduce((left, { request, outcome }) => left - tokensOf(request, outcome), spent.tokens);
+  const duplicates = duplicateRequests(merged.parts);
+  const { requests, completions } = count(duplicates);
+  const deduplicated = { requests: spent.requests - requests, completions: spent.completions - completions };
+  if (spent.tokens === undefined) return deduplicated;
+  const tokens = duplicates.reduce((remaining, { request, outcome }) => remaining - tokensOf(request, outcome), spent.tokens);
   const cost = costOf(tokens, started.cluster.budget ?? {});
-  return { ...once, tokens, ...omitUndefined({ cost }) };
+  return { ...deduplicated, tokens, ...omitUndefined({ cost }) };
 }

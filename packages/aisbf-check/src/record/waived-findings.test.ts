@@ -24,13 +24,13 @@ async function storedRun(name: string): Promise<RunRecord> {
   }
 }
 
-/** The document of a run whose cluster file says something else. */
+/** Returns the document of a run with a changed cluster file. */
 function judgedWith({ started, ...rest }: RunRecord, more: Partial<Cluster>) {
   const cluster = { ...started.cluster, ...more };
   return assess({ ...rest, started: { ...started, cluster } }, allChecks, { now: new Date(started.at) }).document;
 }
 
-test.each(names)('%s: with its own findings waived nothing is left that fails it or leaves it open', async (name) => {
+test.each(names)('%s: passes if all its findings are waived', async (name) => {
   const run = await storedRun(name);
   const waivers = judgedWith(run, {}).findings.map(({ id, culprits }) => ({
     finding: id,

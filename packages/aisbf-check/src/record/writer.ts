@@ -6,19 +6,19 @@ import { messageOf, RecordError } from './record-error.js';
 
 /**
  * Writes a run record, one JSON line per event. A line is handed to the system before {@link RecordWriter.write} returns, so what
- * happened can be read even if this process is killed. Only the owner can read the file. What is in the events is written as it
- * is: secrets have been taken out by the runner.
+ * happened can be read even if this process is killed. Only the owner can read the file. Events are written unchanged, because the runner
+ * has already redacted them.
  */
 export class RecordWriter implements Disposable {
   readonly #descriptor: number;
   #open = true;
 
-  /** Starts an empty record at `path`, making its folder. @throws {RecordError} */
+  /** Creates an empty record at `path`, and its folder. @throws {RecordError} */
   constructor(readonly path: string) {
     try {
       makeFolder(dirname(path));
       this.#descriptor = openSync(path, 'w', 0o600);
-      // A file that was there before keeps its mode otherwise.
+      // An existing file would otherwise keep its mode.
       fchmodSync(this.#descriptor, 0o600);
     } catch (cause) {
       throw new RecordError(`Failed to start the run record ${path}: ${messageOf(cause)}. Please name a file that can be written.`, {
@@ -40,9 +40,9 @@ export class RecordWriter implements Disposable {
     }
   }
 
-  /** A file takes a line as a whole, unless it must not grow any more or a signal comes between. */
+  /** A write is partial only if the file cannot grow any more, or if a signal interrupts it. */
   #writeRest(rest: Buffer): void {
-    for (let at = 0; at < rest.length; ) at += writeSync(this.#descriptor, rest, at);
+    for (let offset = 0; offset < rest.length; ) offset += writeSync(this.#descriptor, rest, offset);
   }
 
   close(): void {

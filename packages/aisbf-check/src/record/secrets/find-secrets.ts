@@ -2,7 +2,7 @@ import { findNamedSecrets, PART_OF_NAME } from './named-secrets.js';
 import { indexFrom, matchFrom, type Span } from './span.js';
 import { BEFORE_AUTHORITY, findUrlCredentials } from './url-credentials.js';
 
-/** How keys of well-known providers begin, and a JSON Web Token. */
+/** The prefixes of the API keys of well-known providers, and of a JSON Web Token. */
 const KEY_PREFIX = /(?:sk-|xai-|pplx-|nvapi-|gsk_|hf_|gh[pousr]_|github_pat_|AIza|eyJ[\w-]{8,200}\.eyJ)/g;
 const START_OF_WORD = /\b|(?<=\\n)/y;
 const END_OF_KEY = /[^\w.-]|\.(?![\w-])/g;
@@ -21,10 +21,10 @@ function findKnownKeys(text: string): Span[] {
   return spans;
 }
 
-/** Most texts hold nothing that any of the three searches starts from, and one search shows that faster than three. */
+/** Most texts contain no candidate for any of the three searches, and one combined search shows that faster. */
 const ANY_START = new RegExp([BEFORE_AUTHORITY, PART_OF_NAME, KEY_PREFIX].map(({ source }) => source).join('|'), 'i');
 
-/** Finds secrets by their form and by the names they stand under, in linear time. The spans are sorted and do not overlap. */
+/** Finds secrets by their format and by the names of their fields, in linear time. The spans are sorted and do not overlap. */
 export function findSecrets(text: string): readonly Span[] {
   if (!ANY_START.test(text)) return [];
   const found = findUrlCredentials(text).concat(findNamedSecrets(text), findKnownKeys(text));

@@ -28,7 +28,7 @@ const stringsIn = (value: unknown): readonly string[] => {
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 };
 
-/** What the cluster file expects in responses. It is in the record anyway, and an expectation could not be met if it were redacted. */
+/** Returns the values that the cluster file expects in responses. They are in the record anyway, and redacting them would fail the expectation. */
 function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlySet<string> {
   const matchers = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect.map((entry) => 'matcher' in entry && entry.matcher)));
   const ofRoutes = routes.map(({ expect }) => [expect.prompt, expect.content]);
@@ -57,7 +57,7 @@ export class ForeignSecrets {
     let position = 0;
     for (const { start, end } of findSecrets(text)) {
       const written = text.slice(start, end);
-      redacted += text.slice(position, start) + (this.#markerFor(unescaped(written)) ?? written);
+      redacted += text.slice(position, start) + (this.#markerUnlessExpected(unescaped(written)) ?? written);
       position = end;
     }
     return redacted + text.slice(position);
@@ -65,7 +65,7 @@ export class ForeignSecrets {
 
   /** Redacts the value of a header or a column, whose name may show that all of it is a secret. */
   redactField(name: string, value: string): string {
-    return isSecretValue(secrecyOf(name), value) ? (this.#markerFor(value) ?? value) : this.redact(value);
+    return isSecretValue(secrecyOf(name), value) ? (this.#markerUnlessExpected(value) ?? value) : this.redact(value);
   }
 
   /** Puts the secrets back. The result must not be recorded. */
@@ -75,18 +75,18 @@ export class ForeignSecrets {
 
   /** Returns the marker of a value that is known to be a secret. It can always be restored. */
   hide(secret: string): string {
-    const marker = this.#markerOf(secret);
+    const marker = this.#computeMarker(secret);
     this.#secretsByMarker.set(marker, secret);
     return marker;
   }
 
-  #markerOf(secret: string): string {
+  #computeMarker(secret: string): string {
     return redactedAs(createHmac('sha256', this.#key).update(secret).digest('hex').slice(0, DIGEST_LENGTH));
   }
 
-  #markerFor(secret: string): string | undefined {
+  #markerUnlessExpected(secret: string): string | undefined {
     if (this.#expected.has(secret)) return undefined;
-    const marker = this.#markerOf(secret);
+    const marker = this.#computeMarker(secret);
     if (this.#secretsByMarker.size < MAX_REMEMBERED && secret.length <= MAX_REMEMBERED_LENGTH) this.#secretsByMarker.set(marker, secret);
     return marker;
   }

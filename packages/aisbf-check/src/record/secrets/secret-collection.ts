@@ -2,10 +2,25 @@ import { QUOTE, readQuotedText } from './quoted-text.js';
 import { isSecretValue, type Secrecy } from './secret-names.js';
 import { matchFrom, type Span } from './span.js';
 
-/** Checks read these fields. They stay, because a provider or a rotation may have a name such as `github-token` or `top-secret`. */
+/** Checks read these fields. They are not redacted, because a provider or rotation may have a name such as `github-token` or `top-secret`. */
 const DESCRIPTIVE_FIELDS = new Set([
-  ...['id', 'name', 'type', 'endpoint', 'source', 'description', 'status', 'detail', 'error', 'message'],
-  ...['model_name', 'model_id', 'provider_id', 'fallback', 'selection_model', 'provider', 'model'],
+  'id',
+  'name',
+  'type',
+  'endpoint',
+  'source',
+  'description',
+  'status',
+  'detail',
+  'error',
+  'message',
+  'model_name',
+  'model_id',
+  'provider_id',
+  'fallback',
+  'selection_model',
+  'provider',
+  'model',
 ]);
 
 const OPENING = new RegExp(String.raw`[[{](?:\s|\\{1,8}n){0,200}(?:[[{]|${QUOTE})`, 'y');

@@ -18,7 +18,7 @@ export const ENDING_ESCAPE = String.raw`\\(?!\\{0,7}(?:/|u(?!00[023])))`;
 /** Source of a regular expression for what follows a provider's endpoint in a key of the response cache. */
 export const END_OF_CACHED_ENDPOINT = String.raw`\|model:`;
 
-/** The first match of a global pattern at or after `from`; of a sticky pattern, the match at `from`. */
+/** Returns the first match of a global pattern at or after `from`. A sticky pattern must match exactly at `from`. */
 export function matchFrom(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
   pattern.lastIndex = from;
   return pattern.exec(text);

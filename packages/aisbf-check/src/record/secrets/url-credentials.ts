@@ -28,7 +28,7 @@ function credentialsLength(rest: string, hasScheme: boolean): number {
   return hasScheme && rest[pathAt] !== '/' && TRUNCATED_PASSWORD.test(authority) ? authority.length : 0;
 }
 
-/** The same for a URL that is percent-encoded, as in the query of another one. */
+/** Returns the length of the credentials in a URL that is percent-encoded, as in the query of another URL. */
 function encodedCredentialsLength(rest: string): number {
   const [authority = ''] = rest.split(/%2f|[&/#]/i, 1);
   return Math.max(0, authority.lastIndexOf('%40'));
