@@ -34,7 +34,7 @@ export function responseWords(response: HttpResponse): string {
   const size = body === '' ? 'empty' : `${bodyBytes(response)} bytes`;
   const isDeep = maybeJson(headers['content-type'] ?? '') && isNestedTooDeeply(body);
   const levels = isDeep ? [`nested deeper than ${MAX_JSON_LEVELS} levels`] : [];
-  return [...words, size, ...levels, ...(incomplete === true ? ['broken off'] : [])].join(', ');
+  return [...words, size, ...levels, ...(incomplete === true ? ['incomplete'] : [])].join(', ');
 }
 
 /** The HTTP answer of an observation, if it has one. */

@@ -144,7 +144,7 @@ describe.each([
   it.each(chats.map((one) => [one.id, one] as const))('%s', (id, one) => {
     const meaning = contract.meaningOf(viewOf(one));
     expect(meaning.code).toBe(expected[id]);
-    // A rotation that nobody completed tells its members: those that were tried, or those that were in cooldown.
+    // A failed rotation lists its members: those that were tried, or those that were in cooldown.
     const { failedProviders, skippedProviders, reachedProvider } = meaning;
     const told = meaning.code === 'all-providers-failed' && one.response.status !== 502;
     if (told) expect(reachedProvider ? failedProviders : skippedProviders).toEqual(['ol3']);

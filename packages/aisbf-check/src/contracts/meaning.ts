@@ -114,7 +114,7 @@ function meaningOfRoute(response: ResponseView): ChatMeaning | undefined {
   }
   const invalid = validationErrorSchema.safeParse(response.json);
   if (response.status === 422 && invalid.success)
-    return meaning('garbage', false, `the node calls the request invalid: ${invalid.data.detail[0]?.msg}`);
+    return meaning('garbage', false, `the node rejected the request as invalid: ${invalid.data.detail[0]?.msg}`);
   return undefined;
 }
 

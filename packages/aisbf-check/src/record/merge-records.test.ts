@@ -39,7 +39,7 @@ const shardsOf = (source: RunRecord, of: number, options: PartOptions = {}): rea
   Array.from({ length: of }, (_, at) => partOf(source, { ...options, shard: { index: at + 1, of } }));
 
 const DOWN = 'node-down@aisbf-2';
-/** These belong to the node wenajece. */
+/** In the record, this node is named wenajece. */
 const OTHER_DATABASE = 'node-on-other-database@aisbf-2';
 
 const betaFails = instead(
@@ -103,15 +103,15 @@ describe('three shards', () => {
   const changed = (change: Partial<RunRecord['started']>): RunRecord => ({ ...second, started: { ...second.started, ...change } });
   it.each([
     ['twice the same', first, /both shard 1 of 3\. Please name each shard once/],
-    ['of another run', changed({ shard: { index: 2, of: 3, run: 'other' } }), /their seeds differ, so they are of different runs/],
-    ['of another division', changed({ shard: { index: 2, of: 4, run: 'seed-1' } }), /one is of 3 shards and the other of 4/],
+    ['of another run', changed({ shard: { index: 2, of: 3, run: 'other' } }), /their seeds differ, so they come from different runs/],
+    ['of another division', changed({ shard: { index: 2, of: 4, run: 'seed-1' } }), /one run has 3 shards and the other 4/],
     ['of another version', changed({ tool: '0.0.9' }), `aisbf-check ${first.started.tool} made one and 0.0.9 the other`],
     [
       'of another cluster file',
       changed({ cluster: { ...second.started.cluster, environment: 'staging' } }),
       /cluster files differ in environment/,
     ],
-    ['a whole run', healthy(), /is a whole run\. Please name the shards of one run/],
+    ['a whole run', healthy(), /is not a shard\. Please name the shards of one run/],
   ])('%s: refused', (_, other, said) => {
     expect(() => mergeRecords([first, other])).toThrow(said);
   });

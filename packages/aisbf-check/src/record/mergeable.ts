@@ -13,13 +13,13 @@ export function nameOf({ path, started: { shard, vantage, at } }: RunRecord): st
 /** Describes a difference that shows that two records are not shards of the same run. Returns undefined if there is none. */
 function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b, planned: plannedB }: RunRecord): string | undefined {
   if (a.tool !== b.tool) return `aisbf-check ${a.tool} made one and ${b.tool} the other`;
-  if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they are of different runs';
-  if (a.shard?.of !== b.shard?.of) return `one is of ${a.shard?.of} shards and the other of ${b.shard?.of}`;
+  if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they come from different runs';
+  if (a.shard?.of !== b.shard?.of) return `one run has ${a.shard?.of} shards and the other ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
-  if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they were narrowed to different test cases';
+  if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different test cases';
   const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
-    return `one is a part of ${totalA} test cases and the other of ${totalB}: did they find the same contract?`;
+    return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;
   // The path of the cluster file may differ between machines.
   const [clusterA, clusterB] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
   const keys = new Set([...Object.keys(clusterA ?? {}), ...Object.keys(clusterB ?? {})]);
@@ -35,8 +35,8 @@ export function demandOneRun(records: readonly RunRecord[]): void {
     const { shard } = record.started;
     if (shard === undefined)
       throw cannotMerge(
-        `${nameOf(record)} is a whole run`,
-        'name the shards of one run (--shard 1/3, 2/3, 3/3), or runs from different places (--vantage NAME)',
+        `${nameOf(record)} is not a shard`,
+        'name the shards of one run (--shard 1/3, 2/3, 3/3), or runs from different locations (--vantage NAME)',
       );
     const duplicate = seen.get(shard.index);
     if (duplicate !== undefined)
@@ -57,7 +57,7 @@ export function demandOneRun(records: readonly RunRecord[]): void {
 export function demandVantages(records: readonly RunRecord[]): void {
   const nameless = records.find(({ started }) => started.vantage === undefined);
   if (nameless !== undefined)
-    throw cannotMerge(`${nameOf(nameless)} does not say from where it was probed, and others do`, 'run it with --vantage NAME');
+    throw cannotMerge(`${nameOf(nameless)} has no vantage point, unlike the others`, 'run it with --vantage NAME');
 }
 
 /** @throws {RecordError} unless all records have the same cluster, node ids and tool version. Addresses may differ between locations. */
@@ -68,7 +68,7 @@ export function demandSameNodes(records: readonly RunRecord[]): void {
   for (const other of others) {
     if (first !== undefined && clusterIdentity(first) !== clusterIdentity(other))
       throw cannotMerge(
-        `${nameOf(first)} and ${nameOf(other)} are of different clusters`,
+        `${nameOf(first)} and ${nameOf(other)} come from different clusters`,
         'give cluster, environment and nodes the same names in the cluster files of all vantage points',
       );
     if (first !== undefined && first.started.tool !== other.started.tool)

@@ -34,9 +34,12 @@ export class RecordWriter implements Disposable {
       const written = writeSync(this.#descriptor, line);
       if (written < Buffer.byteLength(line)) this.#writeRest(Buffer.from(line).subarray(written));
     } catch (cause) {
-      throw new RecordError(`Failed to write the run record ${this.path}: ${messageOf(cause)}. Please make room or name another file.`, {
-        cause,
-      });
+      throw new RecordError(
+        `Failed to write the run record ${this.path}: ${messageOf(cause)}. Please free some disk space or name another file.`,
+        {
+          cause,
+        },
+      );
     }
   }
 

@@ -5,6 +5,7 @@ import type { Suspect } from '../../model/finding.js';
 import { oncePer } from '../../model/once.js';
 import type { Component } from '../../model/path.js';
 import { PATTERN_NAMES, type PatternName } from '../../model/pattern-name.js';
+import { describeFailures } from '../../patterns/describe-failures.js';
 import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failuresIn } from '../../patterns/sample.js';
 import { type Series, seriesOf } from '../../patterns/series.js';
@@ -69,8 +70,8 @@ export function withPattern(view: RunView, claim: Claim): Claim {
   if (series === undefined || shown === undefined) return claim;
   // The parts of a merged run have clocks of their own, so it shows no order in time.
   const pattern = view.record.merged === undefined || TIMELESS.includes(shown.pattern) ? shown.pattern : 'some';
-  const [where, failures] = [series.site.map(({ id }) => id).join(' and '), failuresIn(series.samples).length];
-  const fact = `${failures} of ${series.samples.length} requests over ${where} failed: ${shown.detail}`;
+  const failures = failuresIn(series.samples).length;
+  const fact = describeFailures(series, shown);
   const saysMore = pattern === shown.pattern && pattern !== 'always' && failures > 2;
   return { ...claim, finding: { ...finding, facts: saysMore ? [...finding.facts, fact] : finding.facts, pattern } };
 }

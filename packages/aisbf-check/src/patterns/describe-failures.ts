@@ -1,0 +1,12 @@
+import { failuresIn, type Shown } from './sample.js';
+import type { Series, Site } from './series.js';
+
+/** Completes "requests ..." for a component, or for the link between two. */
+function describeSite([caller, callee]: Site): string {
+  if (callee === undefined) return caller.kind === 'balancer' ? 'to the balancer' : `to ${caller.id}`;
+  return caller.kind === 'balancer' ? `to ${callee.id} through the balancer` : `to ${caller.id} that need ${callee.id}`;
+}
+
+/** Returns the evidence for a pattern of failures, such as "5 of 61 requests to aisbf-2 failed, all in a row". */
+export const describeFailures = ({ site, samples }: Series, { detail }: Shown): string =>
+  `${failuresIn(samples).length} of ${samples.length} requests ${describeSite(site)} failed, ${detail}`;
