@@ -15,7 +15,7 @@ const STEP_LIMIT_MESSAGE = `it still waits for probes after ${MAX_STEPS} steps`;
 
 /**
  * Runs many check generators cooperatively. Each yields the probes that it waits for, and is resumed once one of them has a response.
- * The scheduler sends nothing: its caller sends the returned probes and calls it again.
+ * The driver sends nothing: its caller sends the returned probes and calls it again.
  * @see Judging
  */
 export class Drive {

@@ -65,7 +65,7 @@ function roundsOf(observations: readonly Observation[]): readonly (readonly Obse
  */
 export function replayRounds<T>(works: readonly Judging<T>[], observations: readonly Observation[]): readonly Replayed<T>[] {
   const results: Replayed<T>[] = [];
-  const scheduler = new Drive();
+  const driver = new Drive();
   const indexOfWork = new Map<Judging<unknown>, number>();
   const onError = (work: Judging<unknown>, error: unknown): void => {
     const index = indexOfWork.get(work);
@@ -77,7 +77,7 @@ export function replayRounds<T>(works: readonly Judging<T>[], observations: read
     });
     indexOfWork.set(counted, index);
     try {
-      scheduler.add(counted);
+      driver.add(counted);
     } catch (error) {
       onError(counted, error);
     }
@@ -86,7 +86,7 @@ export function replayRounds<T>(works: readonly Judging<T>[], observations: read
   const rounds = roundsOf(observations);
   const unreplayedKeys = new Set(observations.map(({ question }) => question.key));
   let nextRound = 0;
-  for (let pending = scheduler.advance(known, onError); pending.length > 0; pending = scheduler.advance(known, onError)) {
+  for (let pending = driver.advance(known, onError); pending.length > 0; pending = driver.advance(known, onError)) {
     if (pending.some(({ key }) => unreplayedKeys.has(key))) {
       for (const observation of rounds[nextRound] ?? []) {
         known.add(observation);

@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { httpExchanges } from '../../contracts/exchange.js';
+import { type Exchange, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -10,6 +10,7 @@ import { type Judging, observe, observeAll, type Responses } from '../core/judgi
 import { identityOf, probedNodes, userIdentities } from '../core/nodes.js';
 import { fail } from '../core/results.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../probes/http.js';
+import { overlapsLogin } from '../scenarios/queued-requests.js';
 import { mayRepeat } from '../scenarios/repeated-reads.js';
 import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
@@ -17,7 +18,7 @@ import { lookUpAgain } from './requests.js';
 
 /** A statement counts as late from this duration on. It normally takes a few milliseconds. */
 const LATE_MS = 200;
-/** Nodes are slower while the run sends many requests. Confirmation is worthwhile only if they were this late in 2 separate periods. */
+/** Confirmation is worthwhile only if token lookups took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;
 const MIN_LATE_PERIODS = 2;
 /** Confirmation stops after `MAX_ROUNDS` rounds, or after `MAX_QUIET_ROUNDS` (about 5 s) without a late statement. */
@@ -55,28 +56,33 @@ function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
 }
 
 /** True for a request for which a node needs MySQL but no provider. */
-const needsMysql = ({ cluster }: CheckContext, { question: request }: Observation): boolean =>
-  request.kind === 'http' &&
+const needsMysql = ({ cluster }: CheckContext, { request }: Exchange): boolean =>
   request.to.kind === 'node' &&
   request.chat === undefined &&
   request.bearer.kind === 'identity' &&
   identityOf(cluster, request.bearer.id)?.kind === 'user';
 
+/** Returns what a token lookup takes under the load of this run. It is the lower quartile, because a stall can delay half of them. */
+function usualDurationMs(lookups: readonly Exchange[]): number {
+  const durations = lookups.map(({ tookMs }) => tookMs).toSorted((left, right) => left - right);
+  return durations[Math.floor(durations.length / 4)] ?? 0;
+}
+
 /** True if confirmation is worthwhile: requests that need MySQL were late in several periods, or no other check sent such requests. */
 function isSuspect(ctx: CheckContext, responses: Responses): boolean {
-  const lookups = [...responses.all()].filter((one) => needsMysql(ctx, one));
-  const slowNodes = slowNodesIn(httpExchanges(responses.all()));
-  const late = lookups.filter(
-    ({ question, outcome, durationMs }) =>
-      outcome.kind === 'answered' && durationMs >= LATE_NODE_MS && !slowNodes.has(question.factors.node ?? ''),
+  const exchanges = httpExchanges(responses.all());
+  const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
+  if (lookups.length === 0) return true;
+  const slowNodes = slowNodesIn(exchanges);
+  const isDuringLogin = overlapsLogin(ctx, exchanges);
+  const comparable = lookups.filter(
+    (lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? '') && !isDuringLogin(lookup),
   );
+  const lateFromMs = usualDurationMs(comparable) + LATE_NODE_MS;
+  const late = comparable.filter(({ tookMs }) => tookMs >= lateFromMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
-  const hasPaused = lateAlone(late.map(spanOf), responded.map(spanOf), PAUSE_MS).length > 1;
-  return (
-    lookups.length === 0 ||
-    (hasPaused && ctx.cluster.limits.observeMs > 0) ||
-    momentsOf(late.map(({ atMs, durationMs }) => ({ fromMs: atMs, toMs: atMs + durationMs }))) >= MIN_LATE_PERIODS
-  );
+  const hasPaused = lateAlone(late, responded.map(spanOf), PAUSE_MS).length > 1;
+  return (hasPaused && ctx.cluster.limits.observeMs > 0) || momentsOf(late) >= MIN_LATE_PERIODS;
 }
 
 /** True if, for more than one provider, some chat took at least `PAUSE_MS` longer than another chat with that provider. */

@@ -6,6 +6,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll, together } from '../core/judging.js';
 import { fail } from '../core/results.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
+import { withoutQueuedRequests } from '../scenarios/queued-requests.js';
 import { undisturbed } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 import { nodeExchanges } from './traffic.js';
@@ -86,8 +87,10 @@ export function* judgePauses(
   earlierTraffic: EarlierTraffic,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
   const exchanges = yield* watched(ctx, node, earlierTraffic(node));
-  if (!seemsToPause(undisturbed(exchanges, controls.flatMap(earlierTraffic)))) return undefined;
   if (controls.length === 0) return undefined;
+  const controlTraffic = controls.map(earlierTraffic);
+  const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
+  if (!seemsToPause(undisturbed(unqueued, controlTraffic.flat()))) return undefined;
   const { moments, of, late, longestMs, elsewhere, standsOut } = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
   if (!standsOut) return undefined;
   const reason = `${node} was late ${moments} times in ${of} responses, by up to ${longestMs} ms; other nodes ${elsewhere} times`;

@@ -7,6 +7,7 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail } from '../core/results.js';
 import { toNode } from '../probes/http.js';
+import { withoutQueuedRequests } from '../scenarios/queued-requests.js';
 import { cacheReadIn, lateReadIn, repeatLate } from '../scenarios/repeated-reads.js';
 import type { NodeHealthKind } from './kind.js';
 
@@ -36,7 +37,8 @@ export function* judgeLinks(
   others: readonly string[],
   earlierTraffic: (node: string) => readonly Exchange[],
 ): Judging<TestResult<NodeHealthKind> | undefined> {
-  const exchanges = earlierTraffic(node).filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
+  const unqueued = withoutQueuedRequests(ctx, earlierTraffic(node), others.map(earlierTraffic));
+  const exchanges = unqueued.filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
   const controlExchanges = others.flatMap(earlierTraffic);
   const lateRead =
     lateReadIn(exchanges, controlExchanges) ?? (haveChatsWaited(exchanges, controlExchanges) ? cacheReadIn(exchanges) : undefined);

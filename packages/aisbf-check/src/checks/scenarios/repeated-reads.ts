@@ -14,6 +14,7 @@ import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { allowed } from '../core/nodes.js';
 import { factorsOf } from '../probes/http.js';
+import { requestKindOf } from './queued-requests.js';
 
 // A run sends its requests in bursts, so a failure or delay may depend on the time, the load or the kind of request. Repeating one read at
 // a steady pace separates these causes.
@@ -39,8 +40,6 @@ const isRepeatable = ({ request: { effect, bearer, jar, health, bodyBytes: padde
   (bearer.kind === 'none' || bearer.kind === 'identity') &&
   (jar ?? health ?? padded) === undefined &&
   (http === undefined || bodyBytes(http) <= MAX_BYTES);
-
-const requestKindOf = ({ request: { method, path, factors } }: Exchange): string => `${method} ${path.split('?')[0]} ${factors.identity}`;
 
 function repeatedRead(request: HttpRequest, to: Destination, nth: string, pauseMs = READ_INTERVAL_MS): HttpRequest {
   const parts = { ...pick(request, ['bearer', 'method', 'path', 'body', 'fresh']), to };

@@ -1,0 +1,58 @@
+// A released node serves all requests in one event loop, so a cheap request waits while the node hashes a password or builds a listing for
+// this run. Such a delay says nothing about the node, and confirming it would cost a healthy cluster 5 s and hundreds of requests.
+
+import { groupBy } from 'es-toolkit';
+import type { Exchange } from '../../contracts/exchange.js';
+import { destinationName } from '../../model/key.js';
+import { isMeanwhile, type Span } from '../../patterns/moments.js';
+import { PAUSE_MS } from '../../patterns/pauses.js';
+import type { CheckContext } from '../core/check.js';
+
+/** A response that takes less than this multiple of what the same work takes on other nodes is not delayed by its node. */
+const MAX_FACTOR_OVER_CONTROLS = 2;
+
+const overlap = (first: Span, second: Span): boolean => first.fromMs < second.toMs && second.fromMs < first.toMs;
+
+/** Returns what makes two requests the same request, apart from their destination. */
+export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
+  `${method} ${path.split('?')[0]} ${factors.identity}`;
+
+/** Returns a test of whether a request was in flight while the same node handled a dashboard login of this run. */
+export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[]): (exchange: Exchange) => boolean {
+  const logins = exchanges.filter(({ request }) => request.path === ctx.contract.dashboard.login.path);
+  const loginsByNode = groupBy(logins, ({ request }) => destinationName(request.to));
+  return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlap(login, exchange)) ?? false;
+}
+
+/** Returns a function that gives the longest time which a control node took for a request, at the same moment if possible. */
+function durationsOn(control: readonly Exchange[]): (exchange: Exchange) => number {
+  const byKind = groupBy(control, requestKindOf);
+  return (exchange) => {
+    const same = byKind[requestKindOf(exchange)] ?? [];
+    const concurrent = same.filter((other) => isMeanwhile(exchange, other));
+    return Math.max(0, ...(concurrent.length > 0 ? concurrent : same).map(({ tookMs }) => tookMs));
+  };
+}
+
+/**
+ * Removes the slow requests whose delay this run caused: they overlapped a login, or a request that is about as slow on every control node.
+ * @param exchanges the requests to one node
+ * @param controls the requests to each of the nodes that it is compared with
+ */
+export function withoutQueuedRequests(
+  ctx: CheckContext,
+  exchanges: readonly Exchange[],
+  controls: readonly (readonly Exchange[])[],
+): readonly Exchange[] {
+  if (controls.length === 0) return exchanges;
+  // A chat is slow because it waits for its provider, which need not block the node.
+  const reads = exchanges.filter(({ request }) => request.chat === undefined);
+  const isDuringLogin = overlapsLogin(ctx, reads);
+  const controlDurations = controls.map(durationsOn);
+  const wasQueued = (slow: Exchange): boolean => {
+    if (isDuringLogin(slow)) return true;
+    const inFlight = reads.filter((read) => overlap(read, slow));
+    return controlDurations.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
+  };
+  return exchanges.filter((exchange) => exchange.tookMs < PAUSE_MS || exchange.request.chat !== undefined || !wasQueued(exchange));
+}
