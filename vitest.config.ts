@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig, type TestUserConfig } from 'vitest/config';
+import { isQuickRun, QUICK_FILES } from './tests/support/quick-files.js';
 import { SlowFirst } from './tests/support/slow-first.js';
 
 // allure-vitest changes how tests are run (a runner and a set-up file of its own), so it is asked for.
@@ -14,7 +15,7 @@ const allure: TestUserConfig =
       }
     : {};
 
-/** Pure functions: their tests stand beside them. */
+/** Unit tests are beside the code that they test. */
 const UNIT = ['packages/*/src/**/*.test.ts', 'tools/**/*.test.ts'];
 
 /** Folders of `tests` that need more than MariaDB and Redis; everything else is in `labs`. */
@@ -24,10 +25,10 @@ const RELEASED_CONTAINERS = 'tests/lab/released/in-containers.test.ts';
 const PAIRS = 'tests/diagnosis/pairs/**/*.test.ts';
 /** Helm, kubeconform and Prometheus: `npm run setup -- --deploy`. */
 const DEPLOY = 'tests/integrations/deploy/**/*.test.ts';
-/** Samples of what nightly runs take whole. */
-const BEDS = 'tests/diagnosis/faults/**/*.test.ts';
+/** Each fault of the lab's catalogue: a sample, except in the nightly run. */
+const FAULTS = 'tests/diagnosis/faults/**/*.test.ts';
 
-/** `npm test` names the heavy files that it did not draw. */
+/** `npm test -- --all` names the heavy files that it did not draw. */
 const NOT_DRAWN = process.env['AISBF_CHECK_NOT_DRAWN']?.split(',').filter(Boolean) ?? [];
 
 export default defineConfig({
@@ -77,13 +78,13 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'labs',
-          include: ['tests/**/*.test.ts', 'examples/lab/**/*.test.ts'],
-          exclude: [CONTAINERS, RELEASED, RELEASED_CONTAINERS, PAIRS, BEDS, DEPLOY],
+          include: isQuickRun() ? [...QUICK_FILES] : ['tests/**/*.test.ts', 'examples/lab/**/*.test.ts'],
+          exclude: [CONTAINERS, RELEASED, RELEASED_CONTAINERS, PAIRS, FAULTS, DEPLOY],
           isolate: false,
           sequence: { groupOrder: 1 },
         },
       },
-      { extends: true, test: { name: 'beds', include: [BEDS], isolate: false, sequence: { groupOrder: 1 } } },
+      { extends: true, test: { name: 'faults', include: [FAULTS], isolate: false, sequence: { groupOrder: 1 } } },
       { extends: true, test: { name: 'deploy', include: [DEPLOY], isolate: false, sequence: { groupOrder: 1 } } },
       { extends: true, test: { name: 'containers', include: [CONTAINERS], isolate: false, sequence: { groupOrder: 1 } } },
       // Released nodes are slow enough beside other suites to be blamed for it: they have the machine for themselves.

@@ -4,6 +4,6 @@ export type Choice =
   | { readonly name: string; readonly run: false; readonly fault: boolean; readonly why: string };
 
 export function chooseProjects(
-  wanted: readonly string[],
+  request: { readonly named?: readonly string[]; readonly all?: boolean; readonly isCi?: boolean },
   can?: Readonly<Record<string, () => Promise<boolean | string>>>,
 ): Promise<readonly Choice[]>;

@@ -2,14 +2,14 @@
 
 import { canTestDeployment } from './setup-deploy.mjs';
 
-/** Beside `unit` and `labs`, which always run. These run where they are named. */
+/** Beside `unit` and `labs`, which always run. These run where they are named, and with `--all` unless they are nightly. */
 const PROJECTS = {
-  beds: { needs: [], minutes: 6 },
-  containers: { needs: ['docker'], minutes: 10 },
-  released: { needs: ['released'], minutes: 20 },
-  'released-containers': { needs: ['released', 'docker'], minutes: 3 },
-  pairs: { needs: [], minutes: 10 },
-  deploy: { needs: ['deployment'], minutes: 1 },
+  faults: { needs: [] },
+  deploy: { needs: ['deployment'] },
+  containers: { needs: ['docker'] },
+  released: { needs: ['released'] },
+  'released-containers': { needs: ['released', 'docker'] },
+  pairs: { needs: [], isNightly: true },
 };
 
 /** True, or what this machine lacks. Compiled code tells, so it is asked for after the build only. */
@@ -37,20 +37,20 @@ async function lackOf(needs, can) {
 }
 
 /**
- * @param wanted names that must run
- * @returns every project with `run`; where it does not, `why`, and `fault` where it was wanted
+ * @returns every project with `run`; where it does not, `why`, and `fault` where it was named, or is part of `--all` in CI
  */
-export async function chooseProjects(wanted, can = CAN) {
-  const unknown = wanted.filter((name) => !(name in PROJECTS));
+export async function chooseProjects({ named = [], all = false, isCi = false }, can = CAN) {
+  const unknown = named.filter((name) => !(name in PROJECTS));
   if (unknown.length > 0) {
     throw new Error(`Failed to choose tests: there is no ${unknown.join(', ')}. Please take some of: ${Object.keys(PROJECTS).join(', ')}.`);
   }
   const always = ['unit', 'labs'].map((name) => ({ name, run: true }));
-  const others = Object.entries(PROJECTS).map(async ([name, { needs, minutes }]) => {
-    const isWanted = wanted.includes(name);
-    if (!isWanted) return { name, run: false, fault: false, why: `${minutes} minutes; npm test -- --with ${name} runs it` };
+  const others = Object.entries(PROJECTS).map(async ([name, { needs, isNightly }]) => {
+    const isNamed = named.includes(name);
+    const isWanted = isNamed || (all && !isNightly);
+    if (!isWanted) return { name, run: false, fault: false, why: `npm test -- --with ${name} runs it` };
     const why = await lackOf(needs, can);
-    return why === undefined ? { name, run: true } : { name, run: false, fault: true, why };
+    return why === undefined ? { name, run: true } : { name, run: false, fault: isNamed || isCi, why };
   });
   return [...always, ...(await Promise.all(others))];
 }

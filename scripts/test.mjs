@@ -1,5 +1,5 @@
-// `npm test [-- --with PROJECT,...] [-- FILTER...]`: sets up by itself, runs every test that this machine has everything for, ends with the counts
-// from the runner's own JSON.
+// `npm test [-- --all] [--with PROJECT,...] [FILTER...]`: sets up by itself, runs the quick tests (or all, or those that match a filter), and
+// ends with the counts from the runner's own JSON.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -34,17 +34,30 @@ function runTests(projects, filters, notDrawn) {
   return { status: 1, counts: { passed: 0, failed: 1, skipped: 0 }, failed, skipped: [], took: { files: [], tests: [] } };
 }
 
+async function heavyFilesNotDrawn() {
+  const { loadSource } = await import('./load-source.mjs');
+  const heavyFiles = await loadSource('tests/support/heavy-files.ts');
+  return heavyFiles.heavyFilesNotDrawn(Number(process.env.AISBF_CHECK_SEED));
+}
+
 await main(async () => {
-  const { values, positionals } = parseArgs({ options: { with: { type: 'string', multiple: true, default: [] } }, allowPositionals: true });
-  // Heavy beds draw a sample by it; the same seed draws the same.
+  const { values, positionals } = parseArgs({
+    options: { all: { type: 'boolean', default: false }, with: { type: 'string', multiple: true, default: [] } },
+    allowPositionals: true,
+  });
+  const isQuick = !values.all && positionals.length === 0;
+  process.env.AISBF_CHECK_QUICK = isQuick ? '1' : '';
+  // Heavy suites draw a sample by it; the same seed draws the same.
   process.env.AISBF_CHECK_SEED ??= String(randomInt(2 ** 31));
   const seed = `seed ${process.env.AISBF_CHECK_SEED}`;
-  say(`${seed}: AISBF_CHECK_SEED repeats what is drawn, AISBF_CHECK_BEDS=all draws everything`);
+  say(`${seed}: AISBF_CHECK_SEED repeats what is drawn`);
   setup();
-  const projects = await chooseProjects(values.with.flatMap((names) => names.split(',')));
-  const { loadSource } = await import('./load-source.mjs');
-  const { heavyFilesNotDrawn } = await loadSource('tests/support/heavy-files.ts');
-  const notDrawn = positionals.length > 0 ? [] : heavyFilesNotDrawn(Number(process.env.AISBF_CHECK_SEED));
+  const named = values.with.flatMap((names) => names.split(','));
+  const isCi = !['', 'false', '0'].includes(process.env.CI ?? '');
+  const projects = await chooseProjects({ named, all: values.all, isCi });
+  // The quick run has no heavy file, unless a project is named.
+  const isSampled = positionals.length === 0 && (values.all || named.length > 0);
+  const notDrawn = isSampled ? await heavyFilesNotDrawn() : [];
   // Results of an earlier run would count as retries.
   if (allure) rmSync(report('allure-results/suites'), { recursive: true, force: true });
   const ran = runTests(
@@ -56,7 +69,8 @@ await main(async () => {
   for (const line of slowest([ran.took])) say(line);
   const missing = projects.filter(({ run }) => !run);
   for (const { name, why, fault } of missing) say(`${fault ? 'asked for and not run' : 'not run'}: ${name}: ${why}`);
-  if (notDrawn.length > 0) say(`not drawn: ${notDrawn.length} heavy files, which AISBF_CHECK_BEDS=all runs: ${notDrawn.join(', ')}`);
+  if (isQuick) say('not run: most of the project labs: npm test -- --all runs it, and every project except pairs');
+  if (notDrawn.length > 0) say(`not drawn: ${notDrawn.length} heavy files, which AISBF_CHECK_SAMPLE=all runs: ${notDrawn.join(', ')}`);
   for (const line of ran.failed) say(line);
   for (const name of ran.skipped) say(`skipped: ${name}`);
   say(seed);

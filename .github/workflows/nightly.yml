@@ -1,4 +1,4 @@
-# The projects that `npm test` does not run: the catalogue of faults, labs in containers, on released nodes, and with two faults at once.
+# Everything that `.ci/run` only samples, and two faults at once. `sudo -E` keeps CI=true, so a project that cannot run is a failure.
 name: nightly
 on:
   schedule:
@@ -12,7 +12,7 @@ jobs:
       AISBF_CHECK_ALLURE: "1"
       AISBF_CHECK_RELEASES: all
       AISBF_CHECK_HEALTHY: "20"
-      AISBF_CHECK_BEDS: all
+      AISBF_CHECK_SAMPLE: all
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -26,7 +26,7 @@ jobs:
           restore-keys: allure-history-nightly-
       - run: sudo -E env "PATH=$PATH" npm run setup -- --real --release all --deploy
       - run: sudo -E env "PATH=$PATH" npm run images
-      - run: sudo -E env "PATH=$PATH" npm test -- --with beds,deploy,containers,released,released-containers,pairs
+      - run: sudo -E env "PATH=$PATH" npm test -- --all --with pairs
       - if: always()
         run: |
           sudo -E env "PATH=$PATH" npm run report

@@ -67,6 +67,11 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     );
     expect((await place.run(command, '--cluster', file, '--fail-on', 'warning')).exitCode).toBe(1);
   });
+});
+
+// `gate` evaluates `require` with the same code, and a test above proves its exit code 2.
+describe('diagnose', () => {
+  const command = 'diagnose';
 
   test('of a file that requires what it declares no subject for ends with 2, naming check and line', async () => {
     await using place = await aWorkspace();
@@ -111,7 +116,9 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     expect(documentOf(ran)).toMatchObject(expected);
     expect(documentOf(await place.run('judge', 'run.ndjson', '--json'))).toMatchObject(expected);
   });
+});
 
+describe.each(['diagnose', 'gate'])('%s', (command) => {
   test('is narrowed by --check and --node', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();

@@ -1,7 +1,7 @@
 import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
 
-/** What takes hours in full is run in full every night (`AISBF_CHECK_BEDS=all`), and as a sample drawn by the seed everywhere else. */
-export const isWhole = (): boolean => process.env['AISBF_CHECK_BEDS'] === 'all';
+/** Returns true in the nightly run (`AISBF_CHECK_SAMPLE=all`), which takes every case. Other runs draw a sample by their seed. */
+export const isWhole = (): boolean => process.env['AISBF_CHECK_SAMPLE'] === 'all';
 
 /**
  * So many of these, drawn by the seed, in their own order; all of them in a nightly run. Another seed draws others, so that in time a gate
@@ -18,5 +18,5 @@ export function drawn<T>(from: readonly T[], count: number, seed: number): reado
     .map(({ one }) => one);
 }
 
-/** For the name of a suite: how much of its bed this run takes. */
+/** Returns how many cases this run takes, for the name of a suite. */
 export const sampleText = (taken: number, of: number, seed: number): string => `${taken} of ${of}, AISBF_CHECK_SEED=${seed}`;

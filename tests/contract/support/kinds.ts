@@ -1,6 +1,7 @@
-import { type AisbfRelease, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
+import { type AisbfRelease, DEFAULT_RELEASE, RELEASES } from '../../../packages/fake-aisbf/src/releases.js';
 import type { LabOptions, NodeKindName } from '../../../packages/lab/src/lab-options.js';
 import { realSent } from '../../lab/released/released.js';
+import { isQuickRun } from '../../support/quick-files.js';
 import { drawn } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
@@ -68,11 +69,13 @@ const usualReal = drawn(
   allReleases ? usual.length : 1,
   scenarioSeed(),
 );
-const fakes = drawn(
+const defaultFakes = usual.filter((one) => one.kind === 'fake' && one.release === DEFAULT_RELEASE);
+const drawnFakes = drawn(
   [...usual, ...others, ...broken].filter((one) => one.kind === 'fake'),
   allReleases ? Number.POSITIVE_INFINITY : FAKES,
   scenarioSeed(),
 );
+const fakes = isQuickRun() && !allReleases ? defaultFakes : drawnFakes;
 const inGeneral: readonly Kind[] = [...fakes, ...usualReal, ...[...others, ...broken].filter((one) => allReleases && one.kind === 'real')];
 
 const chosen: readonly Kind[] =

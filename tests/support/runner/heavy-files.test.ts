@@ -6,7 +6,7 @@ import { HEAVY_FILES, heavyFilesNotDrawn, pathOf } from '../heavy-files.js';
 const paths = Object.values(HEAVY_FILES).flatMap(({ files }) => Object.keys(files).map(pathOf));
 const seedsOfAMonth = Array.from({ length: 31 }, (_, day) => 20270101 + day);
 
-beforeEach(() => vi.stubEnv('AISBF_CHECK_BEDS', ''));
+beforeEach(() => vi.stubEnv('AISBF_CHECK_SAMPLE', ''));
 afterEach(() => vi.unstubAllEnvs());
 
 it('lists only files that exist', () => {
@@ -29,6 +29,6 @@ it('draws some files of each group, within its budget', () => {
 });
 
 it('takes every file in a nightly run', () => {
-  vi.stubEnv('AISBF_CHECK_BEDS', 'all');
+  vi.stubEnv('AISBF_CHECK_SAMPLE', 'all');
   expect(heavyFilesNotDrawn(1)).toEqual([]);
 });

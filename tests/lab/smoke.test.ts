@@ -1,0 +1,25 @@
+// One path through each command that starts a lab. tests/cli/smoke.test.ts has the other commands.
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { aWorkspace } from '../cli/command-line.js';
+
+const BIN = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
+const FAULT = 'node-lacks-rotation:aisbf-2';
+
+test('lab runs a diagnosis against a fault, and reproduce finds that fault from the record', async () => {
+  await using workspace = await aWorkspace();
+  const diagnose = [process.execPath, BIN, 'diagnose', '--check', 'same-inventory', '--record', 'run.ndjson'];
+  const diagnosed = await workspace.run('lab', '--nodes', '2', '--engine', 'native', '--fault', FAULT, '--', ...diagnose);
+  expect(diagnosed.exitCode, diagnosed.stderr).toBe(1);
+
+  const reproduced = await workspace.run('reproduce', 'run.ndjson', '--engine', 'native', '--json');
+  expect(reproduced.exitCode, reproduced.stderr).toBe(0);
+  expect(JSON.parse(reproduced.stdout)).toMatchObject({ best: { faults: [FAULT], findsTheSame: true } });
+});
+
+test('score injects a fault and counts its diagnosis as right', async () => {
+  await using workspace = await aWorkspace();
+  const { exitCode, stdout, stderr } = await workspace.run('score', '--engine', 'native', '--fault', FAULT, '--seed', '5', '--json');
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ totals: { faults: 1, right: 1 } });
+});

@@ -1,0 +1,13 @@
+/** The files that `npm test` runs after the unit tests. Together with those they must take less than 5 minutes on 2 slow cores. */
+export const QUICK_FILES: readonly string[] = [
+  'tests/symptoms/symptoms.test.ts',
+  'tests/diagnosis/corpus/corpus.test.ts',
+  'tests/contract/contract.test.ts',
+  'tests/contract/release-files.test.ts',
+  'tests/contract/verify.test.ts',
+  'tests/cli/smoke.test.ts',
+  'tests/lab/smoke.test.ts',
+];
+
+/** Returns true in `npm test` without `--all` or a path. The corpus and the contract suite then run a fixed part of their cases. */
+export const isQuickRun = (): boolean => process.env['AISBF_CHECK_QUICK'] === '1';
