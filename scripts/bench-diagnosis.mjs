@@ -1,43 +1,16 @@
-// `npm run bench:diagnosis [-- --worlds N] [--seed S] [--write]`: simulated clusters with hidden causes, located by the attribution of `diagnose`.
-// Prints how many are right against what is demanded, and how long it takes. `--write` puts the tables into docs/internals/figures.md.
-// `--records DIR`: instead, faults of the lab that `aisbf-check score --records DIR` has recorded, diagnosed without the rules that know them.
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+// `npm run bench -- diagnosis [--worlds N] [--seed S]`: simulated clusters with hidden causes, located by the attribution of `diagnose`.
+// Prints how many are right against what is demanded, and how long it takes.
 import { cpus } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { loadSource } from './load-source.mjs';
-
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-const PAGE = here('../docs/internals/figures.md');
-
-/** Prints a result, and puts it between its marks in the page where that is wanted. */
-function publish(mark, text) {
-  console.log(text);
-  if (!values.write) return;
-  const page = readFileSync(PAGE, 'utf8');
-  const [begin, end] = [`<!-- ${mark} -->`, `<!-- /${mark} -->`];
-  writeFileSync(PAGE, `${page.slice(0, page.indexOf(begin) + begin.length)}\n${text}${page.slice(page.indexOf(end))}`);
-}
 
 const { values } = parseArgs({
   options: {
     worlds: { type: 'string', default: '200' },
     seed: { type: 'string', default: '1' },
-    write: { type: 'boolean', default: false },
-    records: { type: 'string' },
   },
 });
 
-if (values.records !== undefined) {
-  const command = [here('../packages/aisbf-check/bin/aisbf-check.js'), 'score', '--without-signature', values.records];
-  // It ends with 1 where a demand is not reached: that is a result as well.
-  const { stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 26 });
-  if (stdout === '')
-    throw new Error(`Failed to diagnose the records: ${stderr.trim()}. Please build first, and name a folder with records.`);
-  publish('unforeseen', `${new Date().toISOString().slice(0, 10)}.\n\n${stdout}`);
-  process.exit();
-}
 const [count, seed] = [Number(values.worlds), Number(values.seed)];
 
 const table = (heads, rows) => [heads, heads.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
@@ -105,4 +78,4 @@ ${table(['observations', 'rate of the two causes', 'CPU time to locate them'], s
 
 Best of three runs on ${cpus().length} CPUs (${cpus()[0].model}), Node ${process.version}.
 `;
-publish('bench:diagnosis', text);
+console.log(text);

@@ -1,4 +1,4 @@
-// `npm run bench:history [-- --runs N]`: how long the history of ten thousand runs of 400 test cases takes to answer (at most 300 ms are wanted), and how
+// `npm run bench -- history [--runs N]`: how long the history of ten thousand runs of 400 test cases takes to answer (at most 300 ms are wanted), and how
 // long the whole command takes with the start of the program.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

@@ -1,6 +1,6 @@
-// `npm run bench:job [-- --nodes 3,20] [--released 3] [--runs N] [--write]`: how long a run with all permissions takes on healthy labs, beside its
-// critical path; the median of some runs. Without `limits.observeMs`, for that waits whatever the cluster does. `--write` puts the table into
-// docs/internals/figures.md. A lab of 50 nodes or more gets 16 requests at once.
+// `npm run bench -- job [--nodes 3,20] [--released 3] [--runs N]`: how long a run with all permissions takes on healthy labs, beside its
+// critical path; the median of some runs. Without `limits.observeMs`, for that waits whatever the cluster does.
+// A lab of 50 nodes or more gets 16 requests at once.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,6 @@ import { parseArgs } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { startLab } from '../packages/lab/dist/start-lab.js';
 import { measured, median } from './bench/measure.mjs';
-import { putIntoPage } from './bench/put-into-page.mjs';
 import { path } from './generated.mjs';
 
 const { values } = parseArgs({
@@ -16,11 +15,9 @@ const { values } = parseArgs({
     nodes: { type: 'string', default: '3,20' },
     released: { type: 'string', default: '3' },
     runs: { type: 'string', default: '3' },
-    write: { type: 'boolean', default: false },
   },
 });
 const TOOL = path('packages/aisbf-check/bin/aisbf-check.js');
-const DOCS = path('docs/internals/figures.md');
 const LIMIT_MS = 20 * 60_000;
 /** The processors that a large lab shares with its client respond to no more at once in time. */
 const LARGE = { nodes: 50, inAll: 16 };
@@ -82,4 +79,3 @@ const table = [
 ].join('\n');
 const caption = `Medians of ${values.runs} runs. ${cpus().length} CPUs (${cpus()[0].model.trim()}), which the nodes use too, Node ${process.versions.node}.`;
 process.stdout.write(`${caption}\n\n${table}\n`);
-if (values.write) putIntoPage(DOCS, 'bench:job', `${caption}\n\n${table}`);

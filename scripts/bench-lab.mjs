@@ -1,16 +1,13 @@
-// `npm run bench:lab [-- --runs N] [--write]`: how long a lab of three nodes takes to start and to stop on each engine, and how much memory
-// it holds; the median of some runs. `--write` puts the table into docs/internals/figures.md.
+// `npm run bench -- lab [--runs N]`: how long a lab of three nodes takes to start and to stop on each engine, and how much memory
+// it holds; the median of some runs.
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { LAB_LABEL } from '../packages/lab/dist/docker/labels.js';
 import { allEngines } from '../packages/lab/dist/engines.js';
 import { startLab } from '../packages/lab/dist/start-lab.js';
-import { putIntoPage } from './bench/put-into-page.mjs';
 
-const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' }, write: { type: 'boolean', default: false } } });
-const DOCS = fileURLToPath(new URL('../docs/internals/figures.md', import.meta.url));
+const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' } } });
 const MB = 1024 * 1024;
 
 /** Every process below this one, by /proc. */
@@ -77,4 +74,3 @@ for (const { name, available, describe } of allEngines) {
 const table = ['| engine | start | stop | memory |', '|---|---|---|---|', ...rows].join('\n');
 const caption = `${cpus().length} cores, Node ${process.versions.node}, 3 nodes and staging, images there; median of ${values.runs} runs.`;
 process.stdout.write(`${caption}\n\n${table}\n`);
-if (values.write) putIntoPage(DOCS, 'bench:lab', `${caption}\n\n${table}`);

@@ -1,7 +1,6 @@
-// `npm run bench:peers [-- --size 20x50] [--delay 50] [--runs 3] [--specs] [--write]`: the reads of `npm run bench`, sent by other tools that this machine has:
+// `npm run bench -- peers [--size 20x50] [--delay 50] [--runs 3] [--specs]`: the reads of `npm run bench -- loop`, sent by other tools that this machine has:
 // Vitest, k6, hurl and pytest-xdist. They look at the status only; aisbf-check compares responses between nodes and writes its record.
 // `--specs` sends them as request specs, through `gate` and through Vitest, beside the bare loop and k6.
-// `--write` puts the table into docs/internals/figures.md.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +8,6 @@ import { parseArgs } from 'node:util';
 import { clusterFile, startNodes } from './bench/cluster.mjs';
 import { measured, median } from './bench/measure.mjs';
 import { peersFor } from './bench/peers.mjs';
-import { putIntoPage } from './bench/put-into-page.mjs';
 import { aimLines, specCommands } from './bench/specs.mjs';
 import { path } from './generated.mjs';
 
@@ -19,7 +17,6 @@ const { values } = parseArgs({
     delay: { type: 'string', default: '50' },
     runs: { type: 'string', default: '3' },
     specs: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
   },
 });
 const TOKEN = 'bench-token-0001';
@@ -66,4 +63,3 @@ const table = [
   ...(values.specs ? ['', ...aimLines(medians)] : []),
 ].join('\n');
 process.stdout.write(`${caption}\n\n${table}\n`);
-if (values.write) putIntoPage(path('docs/internals/figures.md'), values.specs ? 'bench:specs' : 'bench:peers', `${caption}\n\n${table}`);

@@ -1,4 +1,4 @@
-// `npm run bench:scale [-- --nodes 250 --routes 50 --shards 20]`: judges and merges a run of a large cluster from synthetic responses: test cases, size of the
+// `npm run bench -- scale [--nodes 250 --routes 50 --shards 20]`: judges and merges a run of a large cluster from synthetic responses: test cases, size of the
 // record, processor time, memory. Only the checks of routes: they are nearly all test cases of a large cluster.
 import { parseArgs } from 'node:util';
 import { loadSource } from './load-source.mjs';

@@ -1,6 +1,6 @@
-// `npm run bench [-- --case 3x12:50,200x50:0] [--runs N] [--limit SECONDS] [--write]`: whole processes of `aisbf-check diagnose` against a
+// `npm run bench -- loop [--case 3x12:50,200x50:0] [--runs N] [--limit SECONDS]`: whole processes of `aisbf-check diagnose` against a
 // bare undici loop over the same requests with as many in flight, in turn, on nodes that are another process of this machine. Prints a
-// table of medians; `--write` puts it into docs/internals/figures.md. Wants a machine that does nothing else.
+// table of medians. Wants a machine that does nothing else.
 // `--per-response`: CPU time for each response, without the start, against a loop that writes the same record.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
@@ -9,17 +9,14 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { clusterFile, startNodes } from './bench/cluster.mjs';
 import { measured, median, TooLong } from './bench/measure.mjs';
-import { putIntoPage } from './bench/put-into-page.mjs';
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-const DOCS = here('../docs/internals/figures.md');
 const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '5' },
     case: { type: 'string', default: '3x12:50,20x50:50,200x50:50,3x12:0,20x50:0,200x50:0' },
     limit: { type: 'string', default: '60' },
     'per-response': { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
   },
 });
 const runs = Number(values.runs);
@@ -127,4 +124,3 @@ const machine = `${cpus().length} CPUs (${model}), Node ${process.version}, load
 const table = [heads, heads.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 const text = `Medians of ${runs} runs each, in turn; peak memory the highest. ${machine}.\n\n${table}\n`;
 console.log(text);
-if (values.write) putIntoPage(DOCS, values['per-response'] ? 'bench:response' : 'bench', text.trimEnd());

@@ -1,8 +1,10 @@
-// For scripts/full-results.mjs: whether the run record of each fault is enough to reproduce it, in a process that knows nothing else.
+// `npm run bench -- reproduce DIR [--by-comparison] [--released]`: whether each run record of `aisbf-check score --records DIR` is enough to
+// reproduce its fault, in a process that knows nothing else. `--released` says that the records are of released nodes.
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { path } from './generated.mjs';
 
 const TOOL = path('packages/aisbf-check/bin/aisbf-check.js');
@@ -34,7 +36,7 @@ function missLine(name, { best, error }) {
  * @param way which share is demanded, and options of `reproduce`
  * @returns the lines of a section, and whether as many were reproduced; records without a finding do not count
  */
-export async function closedLoop(folder, { demanded, words = [] }) {
+async function closedLoop(folder, { demanded, words = [] }) {
   const expectedOf = (file) => join(folder, file.replace(/ndjson$/, 'expected.json'));
   // Healthy labs leave records too, and no fault to reproduce.
   const records = readdirSync(folder).filter((file) => file.endsWith('.ndjson') && existsSync(expectedOf(file)));
@@ -74,3 +76,17 @@ export async function closedLoop(folder, { demanded, words = [] }) {
     ],
   };
 }
+
+const { values, positionals } = parseArgs({
+  options: { 'by-comparison': { type: 'boolean' }, released: { type: 'boolean' } },
+  allowPositionals: true,
+});
+const [records] = positionals;
+if (records === undefined) {
+  process.stderr.write('Failed to reproduce: no folder is named. Please name one that `aisbf-check score --records DIR` has written.\n');
+  process.exit(64);
+}
+const way = values['by-comparison'] ? { demanded: 0.8, words: ['--by-comparison'] } : { demanded: values.released ? 0.9 : 0.95 };
+const { lines, isEnough } = await closedLoop(records, way);
+console.log(lines.join('\n'));
+process.exitCode = isEnough ? 0 : 1;

@@ -1,8 +1,8 @@
 // Writes what nodes showed in the contract suite into releases/VERSION.json, and the table of docs/internals/contracts.md. A release's file must be there,
 // with its version and quirks.
-//   npm run contracts:table                                  runs the suite on released nodes of every release
-//   npm run contracts:table -- --kind real-0.99.87           on one (repeatable); the files of the others stay
-//   npm run contracts:table -- --from reports/contract.json  takes the results of an earlier run
+//   npm run update -- contracts                                  runs the suite on released nodes of every release
+//   npm run update -- contracts --kind real-0.99.87           on one (repeatable); the files of the others stay
+//   npm run update -- contracts --from reports/contract.json  takes the results of an earlier run
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,7 +61,7 @@ function writeReleases(rows) {
   }
 }
 
-const MARKS = ['<!-- table: written by npm run contracts:table -->', '<!-- /table -->'];
+const MARKS = ['<!-- table: written by npm run update -- contracts -->', '<!-- /table -->'];
 const cell = (text) => text.replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', ' ');
 
 /** topic -> title -> release -> word. */

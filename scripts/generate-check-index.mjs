@@ -1,4 +1,4 @@
-// Part of `npm run generate`: writes the index of the checks from the first line of each check's page, which says what a pass means.
+// Part of `scripts/generate.mjs`: writes the index of the checks from the first line of each check's page, which says what a pass means.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { path, writeGenerated } from './generated.mjs';
 

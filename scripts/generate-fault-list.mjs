@@ -1,4 +1,4 @@
-// Part of `npm run generate`: lists the faults that have a file in packages/lab/src/faults, in the order of docs/faults.md.
+// Part of `scripts/generate.mjs`: lists the faults that have a file in packages/lab/src/faults, in the order of docs/faults.md.
 import { readdirSync, readFileSync } from 'node:fs';
 import { path, writeGenerated } from './generated.mjs';
 
@@ -22,7 +22,7 @@ const faults = readdirSync(path(FOLDER))
   .sort((a, b) => documented.indexOf(a.id) - documented.indexOf(b.id));
 
 writeGenerated({
-  [`${FOLDER}/fault-list.ts`]: `// Written by \`npm run generate\` from the files of this folder.
+  [`${FOLDER}/fault-list.ts`]: `// Written by \`scripts/generate.mjs\` from the files of this folder.
 ${faults.map(({ id, name }) => `import { ${name} } from './${id}.js';`).join('\n')}
 
 /** The id of a fault in ${PAGE}. */

@@ -1,4 +1,4 @@
-// Part of `npm run generate`: writes what each fault leads to, by its records in the corpus. `reproduce` first tries the faults whose traces are
+// Part of `scripts/generate.mjs`: writes what each fault leads to, by its records in the corpus. `reproduce` first tries the faults whose traces are
 // like those of a record.
 import { readdirSync, readFileSync } from 'node:fs';
 import { groupBy, uniq } from 'es-toolkit';
@@ -20,7 +20,7 @@ const rows = Object.entries(groupBy(records, ({ faults }) => idOf(faults[0]))).m
 });
 
 writeGenerated({
-  'packages/lab/src/reproduce/fault-traces.ts': `// Written by \`npm run generate\` from fixtures/corpus.
+  'packages/lab/src/reproduce/fault-traces.ts': `// Written by \`scripts/generate.mjs\` from fixtures/corpus.
 
 /** By fault: the ids of its findings, and \`CHECK CODE\` of its failing test cases. */
 export const faultTraces: Readonly<Record<string, Readonly<Record<'findings' | 'failures', readonly string[]>>>> = {

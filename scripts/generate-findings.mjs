@@ -1,4 +1,4 @@
-// Part of `npm run generate`: writes the index of the findings from their definitions.
+// Part of `scripts/generate.mjs`: writes the index of the findings from their definitions.
 import { pathToFileURL } from 'node:url';
 import { build } from 'rolldown';
 import { path, writeGenerated } from './generated.mjs';

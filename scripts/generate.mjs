@@ -1,4 +1,4 @@
-// `npm run generate`: writes the sources and pages that git does not keep. Build, check, corpus and Vitest run it first.
+// Writes the sources and pages that git does not keep. Build, check, corpus and Vitest run it first.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// `npm run docs:picture`: the picture of a report in docs/nightly.md, from the ninth of the fourteen nights in tests/diagnosis/faults/nights.test.ts.
+// `npm run update -- picture`: the picture of a report in docs/nightly.md, from the ninth of the fourteen nights in tests/diagnosis/faults/nights.test.ts.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ function run(command, args, env = {}, stderr = 2) {
 
 try {
   mkdirSync(join(root, 'docs', 'images'), { recursive: true });
-  run(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--project', 'beds', 'tests/diagnosis/faults/nights'], {
+  run(process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--project', 'faults', 'tests/diagnosis/faults/nights'], {
     AISBF_CHECK_KEEP_NIGHTS: folder,
   });
   const options = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run', '--hide-scrollbars'];

@@ -1,4 +1,4 @@
-// Records a released node's answers into fixtures/recordings (npm run record -- --url http://127.0.0.1:17861 ...).
+// Records a released node's answers into fixtures/recordings (npm run update -- recordings --url http://127.0.0.1:17861 ...).
 import { existsSync } from 'node:fs';
 
 const compiled = new URL('../packages/fake-aisbf/dist/cli/main.js', import.meta.url);

@@ -1,4 +1,4 @@
-// `npm run surface [-- CHECKOUT]`: stores what a built checkout offers to users in fixtures/released/COMMIT, where tests hold later versions to it.
+// `npm run update -- surface [CHECKOUT]`: stores what a built checkout offers to users in fixtures/released/COMMIT, where tests hold later versions to it.
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -39,7 +39,7 @@ jobs:
         with:
           node-version: 20
       - run: npm run setup
-      - run: npm run test:coverage
+      - run: npm run test:unit -- --coverage
   # The action where it belongs: tests/integrations/github runs its shell steps, but not those of other actions.
   action:
     runs-on: ubuntu-latest

@@ -18,7 +18,7 @@ function newOutput({ output }: ShownCommand, printed = output): string {
   return same && output !== '...' ? output : printed;
 }
 
-/** Labs of a page; nightly runs and `npm run docs:outputs` take them all. */
+/** Labs of a page; nightly runs and `npm run update -- outputs` take them all. */
 const SAMPLE = 2;
 const seed = scenarioSeed();
 

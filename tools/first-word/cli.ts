@@ -36,9 +36,9 @@ function chosen(folder: string | undefined, patterns: readonly string[], root: s
   return names.map((name) => ({ name, text: readFileSync(join(folder, `${name}.ndjson`), 'utf8'), faults: faultsOf(folder, name, files) }));
 }
 
-/** `npm run first-word`. @returns 1 if a finding is taken back, or a fault could not be recorded */
+/** `npm run bench -- first-finding`. @returns 1 if a finding is taken back, or a fault could not be recorded */
 export async function main(args: readonly string[], root: string): Promise<number> {
-  const command = new Command('npm run first-word --')
+  const command = new Command('npm run bench -- first-finding')
     .description('time to the first certain finding and to the end, from run records')
     .argument('[names...]', 'parts of names of records, or packs; with --run, ids of faults')
     .option('--records <dir>', 'records of this folder instead of the corpus')

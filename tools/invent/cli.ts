@@ -9,7 +9,7 @@ import { keptOutcome, recordPath } from './outcome.js';
 import { reportOf, type Tried } from './report.js';
 import { tryAll } from './try-all.js';
 
-const HELP = `Usage: npm run invent -- [options] [part...]
+const HELP = `Usage: npm run bench -- invent [options] [part...]
 
 compose failures from a seed, inject each into a lab, and compare the diagnosis
 with what follows from the composition

@@ -10,7 +10,7 @@ import { Injector } from './injector.js';
 import type { Lookalike } from './lookalike.js';
 import { LOOKALIKES } from './registry.js';
 
-const HELP = `Usage: node tools/lookalikes/run.mjs [options] [part...]
+const HELP = `Usage: npm run bench -- lookalikes [options] [part...]
 
 inject each lookalike into a lab, prove it, diagnose the lab and keep the record
 

@@ -10,7 +10,7 @@ import { writePack } from '../corpus/store.js';
 const PACK = 'current';
 const NAME = 'healthy-lab';
 
-/** `npm run record:healthy`: stores the run that unit tests replay. @returns 1 if it found anything */
+/** `npm run update -- healthy-record`: stores the run that unit tests replay. @returns 1 if it found anything */
 export async function main(_args: readonly string[], root: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-healthy-'));
   try {

@@ -19,7 +19,7 @@ const releaseSchema = z.strictObject({
   default: z.boolean(),
   /** What it does otherwise than designed. The contract and the fake node each say what an id means. */
   quirks: z.array(z.string()),
-  /** Written by `npm run contracts:table`; absent until the contract suite has run on its nodes. */
+  /** Written by `npm run update -- contracts`; absent until the contract suite has run on its nodes. */
   seen: seenSchema.optional(),
   /** The same of a release that cannot open MySQL, with that repaired in memory. */
   seenRepaired: seenSchema.optional(),

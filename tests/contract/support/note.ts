@@ -4,7 +4,7 @@ import type { Subject } from './subject.js';
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** What a node showed, for the table of releases (`npm run contracts:table`). */
+    /** What a node showed, for the table of releases (`npm run update -- contracts`). */
     noted?: Noted;
   }
 }

@@ -28,7 +28,7 @@ const ALL_NIGHTS: readonly (readonly string[])[] = [
   [],
 ];
 const home = process.cwd();
-/** A folder that takes the reports and records, for whoever wants to look at them: `npm run docs:picture` does. */
+/** A folder that takes the reports and records, for whoever wants to look at them: `npm run update -- picture` does. */
 const kept = process.env['AISBF_CHECK_KEEP_NIGHTS'];
 /** An ordinary run takes the first half. */
 const NIGHTS = isWhole() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);

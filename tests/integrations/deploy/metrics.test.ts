@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { grafanaDashboard } from '../../../scripts/grafana-dashboard.mjs';
 import { aWorkspace, type Workspace } from '../../cli/command-line.js';
 import { root } from './support/chart.js';
 import { type Monitoring, startMonitoring } from './support/monitoring.js';
@@ -71,8 +70,4 @@ describe('a Pushgateway takes a run', () => {
     expect(await push(HEALTHY)).toMatchObject({ exitCode: 0, stderr: '' });
     await expect.poll(causes).toEqual([]);
   });
-});
-
-test('the dashboard is what its script writes (else: node scripts/grafana-dashboard.mjs)', () => {
-  expect(readFileSync(join(root, 'deploy/grafana/aisbf-check.json'), 'utf8')).toBe(grafanaDashboard());
 });

@@ -84,7 +84,7 @@ describe.each(scenarios)('$title', (scenario) => {
   });
 });
 
-// The corpus has the snapshots of the recorded scenarios. `npm run snapshots` updates both.
+// The corpus has the snapshots of the recorded scenarios. `npm run update -- snapshots` updates both.
 it('the edited scenarios give the findings of their snapshot', async () => {
   const sections = ofEdits.map(({ title, run }) => {
     const { findings, causes } = run();

@@ -10,7 +10,7 @@ const MAX_LINES = 50_000_000;
 /** V8 has no string longer than 536 million characters. */
 const MAX_VALUE_LENGTH = 500 * MB;
 
-/** The heap that judging takes for each observation, beyond the observation itself (measured with `npm run bench:scale`). */
+/** The heap that judging takes for each observation, beyond the observation itself (measured with `npm run bench -- scale`). */
 const JUDGING_BYTES_PER_OBSERVATION = 5_500;
 
 /** A record is too large to be read. The message says why, and what to do. */

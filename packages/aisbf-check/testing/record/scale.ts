@@ -1,4 +1,4 @@
-/** What `npm run bench:scale` needs, as one entry. */
+/** What `npm run bench -- scale` needs, as one entry. */
 
 import { readFileSync } from 'node:fs';
 import { once } from 'es-toolkit';

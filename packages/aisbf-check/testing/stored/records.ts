@@ -31,5 +31,5 @@ export const stored = memoize((name: string): RunRecord => {
   return recordOf(eventsIn(text));
 });
 
-/** Today's probes on a healthy lab, under the names of `docs/faults.md`. `npm run record:healthy` records it. */
+/** Today's probes on a healthy lab, under the names of `docs/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');

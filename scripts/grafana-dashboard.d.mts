@@ -1,2 +1,0 @@
-/** The dashboard as Grafana imports it. */
-export function grafanaDashboard(): string;
