@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
 
-/** Something that the lab does in the background. */
+/** A task that the lab repeats in the background. */
 export interface Repeated {
   stop(): Promise<void>;
 }
 
-/** Does the same until it or the lab is stopped, with that pause after each time. One time that fails is left to the next. */
+/** Repeats `work`, pausing `pauseMs` after each attempt, until the task or the lab is stopped. Failed attempts are ignored. */
 export function againAndAgain(lab: Lab, pauseMs: number, work: () => Promise<unknown>): Repeated {
-  const over = new AbortController();
-  const { signal } = over;
-  lab.internals.warden.onRelease(() => over.abort());
-  const working = (async () => {
+  const controller = new AbortController();
+  const { signal } = controller;
+  lab.internals.warden.onRelease(() => controller.abort());
+  const loop = (async () => {
     while (!signal.aborted) {
       await work().catch(() => undefined);
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -19,8 +19,8 @@ export function againAndAgain(lab: Lab, pauseMs: number, work: () => Promise<unk
   })();
   return {
     async stop() {
-      over.abort();
-      await working;
+      controller.abort();
+      await loop;
     },
   };
 }

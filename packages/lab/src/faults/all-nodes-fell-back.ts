@@ -3,10 +3,14 @@ import { expected, suspect, symptoms } from './expect.js';
 import { cutMysql, forgetFile, restoreMysql } from './fell-back.js';
 import { servesFromFile } from './observe/on-sqlite.js';
 
-/** No node could open MySQL when it started: each serves from a file of its own, and all agree. */
+/**
+ * Fault: MySQL was unreachable while the nodes started, so each fell back to a local SQLite file. Comparing nodes does not reveal this,
+ * because all behave alike. The lab blocks MySQL during a restart. The proof checks that every node has the file and sends nothing to
+ * MySQL.
+ */
 export const allNodesFellBack = defineFault({
   id: 'all-nodes-fell-back',
-  title: 'no node uses MySQL, each serves from a file of its own',
+  title: 'every node has fallen back from MySQL to a local SQLite file',
   released: true,
   at: 'none',
   nodes: (spec) => spec.nodes.map(({ id }) => id),

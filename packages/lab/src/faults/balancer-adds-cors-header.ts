@@ -6,8 +6,8 @@ import { expectedWarning, suspect } from './expect.js';
 
 const HEADER = 'access-control-allow-origin';
 
-/** As nginx's `add_header` does it: beside the node's own. */
-const addingHop: Hop = (request, response, sendOn) => {
+/** Adds the header to responses to cross-origin requests. Like nginx's `add_header`, it keeps the node's header too. */
+const addCorsHeader: Hop = (request, response, sendOn) => {
   if (request.headers.origin === undefined) return false;
   wholeOf(request)
     .then(sendOn)
@@ -16,7 +16,10 @@ const addingHop: Hop = (request, response, sendOn) => {
   return true;
 };
 
-/** Somebody has allowed other sites in the balancer, which the nodes do already. */
+/**
+ * Fault: the balancer adds a CORS header that the nodes already send. The lab injects it with a request handler in its balancer. The proof
+ * sends a cross-origin request and finds the header twice.
+ */
 export const balancerAddsCorsHeader = defineFault({
   id: 'balancer-adds-cors-header',
   title: 'the balancer adds a second Access-Control-Allow-Origin',
@@ -24,11 +27,11 @@ export const balancerAddsCorsHeader = defineFault({
   released: true,
   engine: 'native',
   at: 'none',
-  started: async ({ lab }) => lab.balancer.interpose(addingHop),
+  started: async ({ lab }) => lab.balancer.interpose(addCorsHeader),
   undo: async ({ lab }) => lab.balancer.interpose(undefined),
   async prove({ lab }) {
     const { headers } = await send(`${lab.balancer.url}/`, { headers: { origin: 'https://lab.example' } });
-    return { inForce: Array.isArray(headers[HEADER]), seen: `a browser is told: ${headers[HEADER]}` };
+    return { inForce: Array.isArray(headers[HEADER]), seen: `${HEADER} is ${headers[HEADER]}` };
   },
   expect: () => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer),
 });

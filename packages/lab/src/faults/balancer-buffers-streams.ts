@@ -2,13 +2,16 @@ import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect } from './expect.js';
 import { piecesOfStream } from './observe/stream.js';
 
-/** A machine that is busy may see one stream in few pieces, hardly three. */
-const TRIES = 3;
+/** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
+const SAMPLE_STREAMS = 3;
 
-/** The balancer passes no answer on before it is complete. */
+/**
+ * Fault: the balancer buffers each response until it is complete. The lab's balancer has a switch for this. The proof checks that streams
+ * through the balancer arrive in fewer than half as many chunks as a stream directly from a node.
+ */
 export const balancerBuffersStreams = defineFault({
   id: 'balancer-buffers-streams',
-  title: 'the balancer holds streams back until they are complete',
+  title: 'the balancer buffers streams until they are complete',
   released: true,
   at: 'none',
   async starting({ lab }) {
@@ -19,16 +22,16 @@ export const balancerBuffersStreams = defineFault({
     lab.balancer.bufferResponses(false);
   },
   async prove({ lab }) {
-    const direct: number[] = [];
-    const through: number[] = [];
-    for (let turn = 0; turn < TRIES; turn += 1) {
-      through.push(await piecesOfStream(lab, lab.balancer.url));
-      direct.push(await piecesOfStream(lab, lab.nodes[0]?.url ?? ''));
+    const directChunks: number[] = [];
+    const balancerChunks: number[] = [];
+    for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
+      balancerChunks.push(await piecesOfStream(lab, lab.balancer.url));
+      directChunks.push(await piecesOfStream(lab, lab.nodes[0]?.url ?? ''));
     }
-    const most = Math.max(...direct);
+    const maxDirectChunks = Math.max(...directChunks);
     return {
-      inForce: most > 2 && through.every((pieces) => pieces * 2 < most),
-      seen: `streams come in ${through.join(', ')} pieces through the balancer, in ${direct.join(', ')} from ${lab.nodes[0]?.spec.id}`,
+      inForce: maxDirectChunks > 2 && balancerChunks.every((chunks) => chunks * 2 < maxDirectChunks),
+      seen: `streams arrive in ${balancerChunks.join(', ')} chunks through the balancer, in ${directChunks.join(', ')} from ${lab.nodes[0]?.spec.id}`,
     };
   },
   expect: () => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer),

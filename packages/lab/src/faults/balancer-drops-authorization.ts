@@ -6,12 +6,15 @@ import { expected, suspect, symptoms } from './expect.js';
 
 const HEADER = 'Authorization';
 
-/** What a global token gets at the door that asks for one. */
-async function probeReachability(lab: Lab, url: string): Promise<number> {
+/** Returns the status that a valid global token gets on a path that requires authentication. */
+async function statusWithValidToken(lab: Lab, url: string): Promise<number> {
   return (await send(`${url}${tokenDoor(lab)}`, { token: lab.internals.secrets.own })).status;
 }
 
-/** The balancer takes the header that tokens come in away. */
+/**
+ * Fault: the balancer strips the Authorization header. The lab's balancer has a switch for this. The proof checks that a valid token gets
+ * 401 through the balancer, once for each upstream, and never directly from a node.
+ */
 export const balancerDropsAuthorization = defineFault({
   id: 'balancer-drops-authorization',
   title: 'the balancer does not pass the Authorization header on',
@@ -25,12 +28,12 @@ export const balancerDropsAuthorization = defineFault({
     lab.balancer.dropRequestHeader(HEADER, false);
   },
   async prove({ lab }) {
-    const direct = await Promise.all(lab.nodes.map((node) => probeReachability(lab, node.url)));
-    const through: number[] = [];
-    for (const _turn of lab.balancer.upstreams.current()) through.push(await probeReachability(lab, lab.balancer.url));
+    const directStatuses = await Promise.all(lab.nodes.map((node) => statusWithValidToken(lab, node.url)));
+    const balancerStatuses: number[] = [];
+    for (const _upstream of lab.balancer.upstreams.current()) balancerStatuses.push(await statusWithValidToken(lab, lab.balancer.url));
     return {
-      inForce: !direct.includes(401) && through.length > 0 && through.every((status) => status === 401),
-      seen: `a good token at the door: ${direct.join(', ')} directly, ${through.join(', ')} through the balancer`,
+      inForce: !directStatuses.includes(401) && balancerStatuses.length > 0 && balancerStatuses.every((status) => status === 401),
+      seen: `a valid token gets ${directStatuses.join(', ')} directly, ${balancerStatuses.join(', ')} through the balancer`,
     };
   },
   expect: () => expected(symptoms.tokenHere, 'balancer', 'infrastructure', suspect.balancer),

@@ -4,8 +4,9 @@ import { expected, suspect } from './expect.js';
 import { throughBalancer } from './observe/through-balancer.js';
 
 /**
- * The balancer asks every node for /health without a token (`option httpchk GET /health`), is answered 401, and takes all of them for sick.
- * Where the documented surface holds /health is open, and /version is what answers 401.
+ * Fault: the balancer's health check sends no token (`option httpchk GET /health`), gets 401, and marks every node as down. Under the
+ * `playbook` contract (AISBF as documented) /health needs no token, so the lab checks /version there. The proof shows that the nodes
+ * return 200 directly while the balancer returns 503.
  */
 export const balancerEjectsEveryNode = defineFault({
   id: 'balancer-ejects-every-node',
@@ -20,12 +21,12 @@ export const balancerEjectsEveryNode = defineFault({
     await lab.balancer.checkHealth(undefined);
   },
   async prove({ lab }) {
-    const direct = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}/`)).status));
+    const directStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}/`)).status));
     const statuses = await throughBalancer(lab);
     const failed = statuses.filter((status) => status === 503).length;
     return {
-      inForce: direct.every((status) => status === 200) && failed === statuses.length,
-      seen: `nodes return ${direct.join(', ')} directly; ${failed} of ${statuses.length} requests through the balancer get 503`,
+      inForce: directStatuses.every((status) => status === 200) && failed === statuses.length,
+      seen: `nodes return ${directStatuses.join(', ')} directly; ${failed} of ${statuses.length} requests through the balancer get 503`,
     };
   },
   expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),

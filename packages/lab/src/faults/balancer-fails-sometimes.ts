@@ -3,16 +3,19 @@ import { defineFault } from './define-fault.js';
 import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** Of a share of 0.1 none shows among so many once in 40,000 times. */
+/** If 10% of requests fail, the chance that all of these succeed is 1 in 40,000. */
 const REQUESTS = 100;
 
-async function failuresAt(url: string): Promise<number> {
+async function countBadGateways(url: string): Promise<number> {
   let failures = 0;
-  for (let turn = 0; turn < REQUESTS; turn += 1) if ((await send(`${url}/`)).status === 502) failures += 1;
+  for (let sent = 0; sent < REQUESTS; sent += 1) if ((await send(`${url}/`)).status === 502) failures += 1;
   return failures;
 }
 
-/** The balancer returns 502 for a share of all requests, whoever sends them and wherever they go. */
+/**
+ * Fault: the balancer returns 502 for a random share of requests, regardless of client and node. The lab injects it with a proxy (`edge`)
+ * in front of its balancer. The proof counts the 502 responses with and without that proxy.
+ */
 export const balancerFailsSometimes = defineFault({
   id: 'balancer-fails-sometimes',
   title: 'the balancer returns 502 for a share of all requests',
@@ -22,11 +25,11 @@ export const balancerFailsSometimes = defineFault({
   starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'fail', share: drawn('share') }),
   undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
   async prove({ lab }, edge) {
-    const failures = await failuresAt(edge?.url ?? lab.balancer.url);
-    const behind = await failuresAt(lab.balancer.url);
+    const failures = await countBadGateways(edge?.url ?? lab.balancer.url);
+    const failuresWithoutProxy = await countBadGateways(lab.balancer.url);
     return {
-      inForce: failures > 0 && behind === 0,
-      seen: `${failures} of ${REQUESTS} requests get 502, and ${behind} without that proxy`,
+      inForce: failures > 0 && failuresWithoutProxy === 0,
+      seen: `${failures} of ${REQUESTS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
   expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),

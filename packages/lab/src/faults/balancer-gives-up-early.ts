@@ -4,13 +4,16 @@ import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { chatOn, usualProvider } from './observe/chat.js';
 
-/** Longer than the balancer ever waits, and far below what routes allow. */
+/** The provider's response time: above the whole range of `limitMs`, and far below the latency limits of the routes. */
 const COMPLETION_MS = 900;
 
-/** The time limit of the balancer is below that of the routes, and a provider needs longer: 504 where nodes complete the same chat. */
+/**
+ * Fault: the balancer's timeout is shorter than the routes allow. The lab slows a provider down and puts a proxy (`edge`) with that
+ * timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
+ */
 export const balancerGivesUpEarly = defineFault<Edge>({
   id: 'balancer-gives-up-early',
-  title: 'the balancer gives up before nodes have responded',
+  title: 'the balancer times out before nodes have responded',
   released: true,
   at: 'none',
   ranges: { limitMs: [150, 700] },
@@ -23,11 +26,11 @@ export const balancerGivesUpEarly = defineFault<Edge>({
     await takeFromBalancer(lab, edge);
   },
   async prove({ lab }, edge) {
-    const through = await chatOn(lab, { url: edge?.url ?? lab.balancer.url });
-    const behind = await chatOn(lab, lab.balancer);
+    const withProxy = await chatOn(lab, { url: edge?.url ?? lab.balancer.url });
+    const withoutProxy = await chatOn(lab, lab.balancer);
     return {
-      inForce: through.status === 504 && behind.status === 200,
-      seen: `a chat over ${usualProvider(lab).id} gets ${through.status}, and ${behind.status} without that proxy`,
+      inForce: withProxy.status === 504 && withoutProxy.status === 200,
+      seen: `a chat over ${usualProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
     };
   },
   expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),

@@ -3,10 +3,14 @@ import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** More than any draw needs. */
-const READS = 6;
+/** Exceeds the whole range of `afterUses`, so that the response is certain to be cached. */
+const WARM_UP_READS = 6;
 
-/** The balancer keeps responses to GET requests and returns them to whoever asks for the same address, whatever the token. */
+/**
+ * Fault: the balancer caches GET responses by URL and ignores the token. It caches a URL after `afterUses` requests and keeps it for
+ * `forSeconds`. The proof warms the cache with a token, then shows that a request without one gets 200 from the balancer and 401 from the
+ * nodes.
+ */
 export const balancerKeepsResponses = defineFault({
   id: 'balancer-keeps-responses',
   title: 'the balancer caches authenticated responses and returns them to other clients',
@@ -23,12 +27,12 @@ export const balancerKeepsResponses = defineFault({
   async prove({ lab }) {
     const token = lab.internals.secrets.own;
     const path = `/api/v1/providers?lab=${Date.now()}`;
-    for (let read = 0; read < READS; read += 1) await send(`${lab.balancer.url}${path}`, { token });
-    const through = (await send(`${lab.balancer.url}${path}`)).status;
-    const direct = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}${path}`)).status));
+    for (let read = 0; read < WARM_UP_READS; read += 1) await send(`${lab.balancer.url}${path}`, { token });
+    const balancerStatus = (await send(`${lab.balancer.url}${path}`)).status;
+    const directStatuses = await Promise.all(lab.nodes.map(async ({ url }) => (await send(`${url}${path}`)).status));
     return {
-      inForce: through === 200 && direct.every((status) => status === 401),
-      seen: `without a token a listing gets ${through} through the balancer, after its owner read it there, and ${direct.join(', ')} directly`,
+      inForce: balancerStatus === 200 && directStatuses.every((status) => status === 401),
+      seen: `without a token a listing gets ${balancerStatus} through the balancer, after it was read with one, and ${directStatuses.join(', ')} directly`,
     };
   },
   expect: () => expected(symptoms.staleCache, 'balancer', 'infrastructure', suspect.balancer),

@@ -4,23 +4,27 @@ import { defineFault } from './define-fault.js';
 import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** Connections that it uses in turn. */
+/** The size of the proxy's connection pool, which it uses round-robin. */
 const CONNECTIONS = 3;
 
-/** One request on each connection, all at once: how many got 502. */
-async function failuresAt(url: string): Promise<number> {
+/** Sends 1 request for each pooled connection, concurrently, and counts the 502 responses. */
+async function countBadGateways(url: string): Promise<number> {
   const replies = await Promise.all(Array.from({ length: CONNECTIONS }, () => send(`${url}/`)));
   return replies.filter(({ status }) => status === 502).length;
 }
 
-/** On a busy machine a connection may grow stale between two rounds. */
+/** On a busy machine a connection may go stale between two rounds, so several rounds may be needed. */
 const MAX_ROUNDS = 10;
 
-async function useEveryConnection(url: string): Promise<void> {
-  for (let round = 0; round < MAX_ROUNDS; round += 1) if ((await failuresAt(url)) === 0) return;
+async function refreshConnections(url: string): Promise<void> {
+  for (let round = 0; round < MAX_ROUNDS; round += 1) if ((await countBadGateways(url)) === 0) return;
 }
 
-/** The balancer keeps connections longer than the other side does: after a pause the first request on each gets 502. */
+/**
+ * Fault: the balancer keeps idle connections longer than the nodes do, so after a pause the first request on each gets 502. A proxy
+ * (`edge`) in front of the lab's balancer simulates this. The proof refreshes every connection, waits twice the idle limit, and expects
+ * all to fail.
+ */
 export const balancerKeepsStaleConnections = defineFault({
   id: 'balancer-keeps-stale-connections',
   title: 'the balancer uses connections that the nodes have closed',
@@ -31,13 +35,13 @@ export const balancerKeepsStaleConnections = defineFault({
   undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
   async prove({ lab, drawn }, edge) {
     const url = edge?.url ?? lab.balancer.url;
-    await useEveryConnection(url);
+    await refreshConnections(url);
     await sleep(2 * drawn('idleMs'));
-    const failures = await failuresAt(url);
-    const behind = await failuresAt(lab.balancer.url);
+    const failures = await countBadGateways(url);
+    const failuresWithoutProxy = await countBadGateways(lab.balancer.url);
     return {
-      inForce: failures === CONNECTIONS && behind === 0,
-      seen: `after a pause ${failures} of ${CONNECTIONS} requests get 502, and ${behind} without that proxy`,
+      inForce: failures === CONNECTIONS && failuresWithoutProxy === 0,
+      seen: `after a pause ${failures} of ${CONNECTIONS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
   expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),

@@ -4,8 +4,8 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
-/** Refuses bodies of more bytes in the words of nginx, before any node hears of them. */
-const limitingHop =
+/** Returns a balancer handler that rejects larger bodies with nginx's 413 page, before they reach a node. */
+const limitBodySize =
   (maxBytes: number): Hop =>
   (request, response) => {
     if (Number(request.headers['content-length'] ?? 0) <= maxBytes) return false;
@@ -16,7 +16,10 @@ const limitingHop =
     return true;
   };
 
-/** The balancer refuses request bodies that the cluster file allows. */
+/**
+ * Fault: the balancer's body size limit is lower than the one that the cluster file declares. The proof sends a request just below the
+ * declared limit, and expects 413 from the balancer but not from any node.
+ */
 export const balancerLimitsRequestSize = defineFault({
   id: 'balancer-limits-request-size',
   title: 'the balancer refuses large requests that the nodes accept',
@@ -25,18 +28,18 @@ export const balancerLimitsRequestSize = defineFault({
   at: 'none',
   ranges: { kilobytes: [20, 1600] },
   async started({ lab, drawn }) {
-    lab.balancer.interpose(limitingHop(Math.round(1000 * drawn('kilobytes'))));
+    lab.balancer.interpose(limitBodySize(Math.round(1000 * drawn('kilobytes'))));
   },
   async undo({ lab }) {
     lab.balancer.interpose(undefined);
   },
   async prove({ lab }) {
     const bytes = MAX_BODY_BYTES - 1000;
-    const through = await statusOfLargeRequest(lab, lab.balancer.url, bytes);
-    const direct = await Promise.all(lab.nodes.map(({ url }) => statusOfLargeRequest(lab, url, bytes)));
+    const balancerStatus = await statusOfLargeRequest(lab, lab.balancer.url, bytes);
+    const directStatuses = await Promise.all(lab.nodes.map(({ url }) => statusOfLargeRequest(lab, url, bytes)));
     return {
-      inForce: through === 413 && !direct.includes(413),
-      seen: `a request of ${bytes} bytes gets ${through} through the balancer, ${direct.join(', ')} directly`,
+      inForce: balancerStatus === 413 && !directStatuses.includes(413),
+      seen: `a request of ${bytes} bytes gets ${balancerStatus} through the balancer, ${directStatuses.join(', ')} directly`,
     };
   },
   expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),

@@ -6,7 +6,10 @@ import { throughBalancer } from './observe/through-balancer.js';
 
 const keyOf = (target: string): string => `balancer-misses-node:${target}`;
 
-/** A healthy node is not among the balancer's upstreams. With one node there would be nobody left. */
+/**
+ * Fault: a healthy node is missing from the balancer's upstreams. The lab removes it from the list, so it needs 2 nodes or more. The proof
+ * cuts the link (`wire`) from the balancer to the node and shows that no request fails.
+ */
 export const balancerMissesNode = defineFault({
   id: 'balancer-misses-node',
   title: 'a healthy node gets no traffic',
@@ -23,15 +26,15 @@ export const balancerMissesNode = defineFault({
   },
   async prove({ lab, place: target }) {
     const node = lab.node(target);
-    // A closed wire would fail every request the balancer sends that way.
+    // If the balancer still used this node, some requests would fail while the link is cut.
     await node.wires.balancer.refuse();
     const statuses = await throughBalancer(lab);
     await node.wires.balancer.revert();
     const failed = statuses.filter((status) => status >= 500).length;
-    const up = await listens(node.own);
+    const isListening = await listens(node.own);
     return {
-      inForce: up && failed === 0,
-      seen: `${target} ${up ? 'listens' : 'does not listen'}; with its wire cut ${failed} of ${statuses.length} requests through the balancer fail`,
+      inForce: isListening && failed === 0,
+      seen: `${target} ${isListening ? 'listens' : 'does not listen'}; with its link cut ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
   expect: (spec, target) => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),

@@ -3,13 +3,16 @@ import { defineFault } from './define-fault.js';
 import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** More than the largest burst, all at once. */
+/** The proof sends this many concurrent requests, which exceeds the whole range of `burst`. */
 const REQUESTS = 24;
 
-const statusesOf = async (url: string): Promise<readonly number[]> =>
+const sendBurst = async (url: string): Promise<readonly number[]> =>
   (await Promise.all(Array.from({ length: REQUESTS }, () => send(`${url}/`)))).map(({ status }) => status);
 
-/** The edge accepts some requests at once and some a second, and returns 429 to the rest. */
+/**
+ * Fault: a rate limiter in front of the balancer allows a burst and a few requests per second, and returns 429 beyond that. The lab
+ * injects it as a proxy (`edge`). The proof counts the 429 responses with and without that proxy.
+ */
 export const balancerRateLimits = defineFault({
   id: 'balancer-rate-limits',
   title: 'the edge limits how often clients may send requests',
@@ -20,11 +23,11 @@ export const balancerRateLimits = defineFault({
     putBeforeBalancer(lab, { kind: 'limit', burst: Math.round(drawn('burst')), perSecond: drawn('perSecond'), status: 429 }),
   undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
   async prove({ lab }, edge) {
-    const through = (await statusesOf(edge?.url ?? lab.balancer.url)).filter((status) => status === 429).length;
-    const behind = (await statusesOf(lab.balancer.url)).filter((status) => status === 429).length;
+    const rejectedWithProxy = (await sendBurst(edge?.url ?? lab.balancer.url)).filter((status) => status === 429).length;
+    const rejectedWithoutProxy = (await sendBurst(lab.balancer.url)).filter((status) => status === 429).length;
     return {
-      inForce: through > 0 && behind === 0,
-      seen: `of ${REQUESTS} requests at once ${through} get 429 at the edge, ${behind} at the balancer behind it`,
+      inForce: rejectedWithProxy > 0 && rejectedWithoutProxy === 0,
+      seen: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
     };
   },
   expect: () => expected(symptoms.everyOther, 'balancer', 'harness', suspect.balancer),

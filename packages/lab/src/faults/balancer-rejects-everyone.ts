@@ -3,7 +3,10 @@ import { defineFault } from './define-fault.js';
 import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect } from './expect.js';
 
-/** In front of the balancer, somebody who wants a login of his own. */
+/**
+ * Fault: the balancer requires a login of its own, which no client has. The lab puts a proxy (`edge`) in front of its balancer that
+ * returns 401 to every request. The proof requests `GET /` with and without that proxy.
+ */
 export const balancerRejectsEveryone = defineFault({
   id: 'balancer-rejects-everyone',
   title: 'the balancer demands a login that no client has',
@@ -12,9 +15,12 @@ export const balancerRejectsEveryone = defineFault({
   starting: ({ lab }) => putBeforeBalancer(lab, { kind: 'reject', status: 401 }),
   undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
   async prove({ lab }, edge) {
-    const past = (await send(`${lab.balancer.url}/`)).status;
-    const through = edge === undefined ? past : (await send(`${edge.url}/`)).status;
-    return { inForce: through === 401 && past === 200, seen: `GET / gets ${through} there, and ${past} past that proxy` };
+    const statusWithoutProxy = (await send(`${lab.balancer.url}/`)).status;
+    const statusWithProxy = edge === undefined ? statusWithoutProxy : (await send(`${edge.url}/`)).status;
+    return {
+      inForce: statusWithProxy === 401 && statusWithoutProxy === 200,
+      seen: `GET / gets ${statusWithProxy} at the entry, and ${statusWithoutProxy} without that proxy`,
+    };
   },
   expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
 });

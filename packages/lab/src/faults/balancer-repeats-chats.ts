@@ -7,56 +7,59 @@ import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 
-/** The user whose provider is counted at. */
-const ownerIn = ({ identities }: LabSpec): SpecIdentity | undefined =>
+/** Returns a user who owns a provider (`own`) and is not the dedicated test user (`harness`). The proof counts calls to that provider. */
+const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
   identities.find(({ own, harness }) => own !== undefined && harness !== true);
 
-/** Users' own providers: a chat over them takes longer than the balancer waits. */
-const ownProviders = ({ identities }: LabSpec): readonly string[] => identities.flatMap(({ own }) => own?.id ?? []);
+/** Returns the ids of the providers that users own. The fault slows these down. */
+const userProviderIds = ({ identities }: LabSpec): readonly string[] => identities.flatMap(({ own }) => own?.id ?? []);
 
-/** So much longer than the balancer waits, also where this machine is busy. */
+/** The providers take this much longer than the balancer waits, which is enough on a busy machine too. */
 const MARGIN_MS = 700;
-const SETTLED_MS = 2000;
+const SETTLE_MS = 2000;
 
-/** How often the provider of a user was asked for one chat sent there. */
-async function callsOfOneChat(lab: Lab, url: string): Promise<number> {
-  const user = ownerIn(lab.spec);
+/** Sends 1 chat to `url` and returns how many calls the user's provider received. */
+async function countProviderCalls(lab: Lab, url: string): Promise<number> {
+  const user = findProviderOwner(lab.spec);
   const [id, provider] = [user?.id ?? '', user?.own?.id ?? ''];
   const before = await lab.upstreams.count(provider);
   await send(`${url}/api/u/${user?.username ?? ''}/chat/completions`, {
     token: lab.token(id),
     json: { model: `user-provider/${provider}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
-  // The client has its response, and the second node may still be on its way to the provider.
-  await sleep(SETTLED_MS);
+  // The client has its response, but the second node may not have called the provider yet.
+  await sleep(SETTLE_MS);
   return (await lab.upstreams.count(provider)) - before;
 }
 
-/** The balancer sends a request that is not answered in time to a second node, also where it is a completion. */
+/**
+ * Fault: the balancer retries a request on a second node if the first has not responded after `afterMs`, even a chat completion. The lab
+ * adds that retry to its balancer and slows providers down. The proof shows that 1 chat calls its provider twice through the balancer.
+ */
 export const balancerRepeatsChats = defineFault({
   id: 'balancer-repeats-chats',
   title: 'the balancer sends a slow chat to a second node as well',
   released: true,
   engine: 'native',
   at: 'none',
-  isPossible: (spec) => ownerIn(spec) !== undefined,
+  isPossible: (spec) => findProviderOwner(spec) !== undefined,
   ranges: { afterMs: [100, 800] },
   async started({ lab, drawn }) {
     const afterMs = drawn('afterMs');
-    for (const name of ownProviders(lab.spec)) await lab.upstreams.behave(name, { kind: 'slow', ms: Math.round(afterMs) + MARGIN_MS });
+    for (const name of userProviderIds(lab.spec)) await lab.upstreams.behave(name, { kind: 'slow', ms: Math.round(afterMs) + MARGIN_MS });
     lab.balancer.interpose(repeatingHop(afterMs));
   },
   async undo({ lab }) {
     lab.balancer.interpose(undefined);
-    for (const name of ownProviders(lab.spec)) await lab.upstreams.behave(name, { kind: 'answer' });
+    for (const name of userProviderIds(lab.spec)) await lab.upstreams.behave(name, { kind: 'answer' });
   },
   async prove({ lab }) {
     const [first] = lab.nodes;
-    const direct = first === undefined ? 0 : await callsOfOneChat(lab, first.url);
-    const through = await callsOfOneChat(lab, lab.balancer.url);
+    const directCalls = first === undefined ? 0 : await countProviderCalls(lab, first.url);
+    const balancerCalls = await countProviderCalls(lab, lab.balancer.url);
     return {
-      inForce: direct === 1 && through === 2,
-      seen: `one chat asks its provider ${direct} times directly, and ${through} times through the balancer`,
+      inForce: directCalls === 1 && balancerCalls === 2,
+      seen: `one chat calls its provider ${directCalls} times directly, and ${balancerCalls} times through the balancer`,
     };
   },
   expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),

@@ -4,10 +4,13 @@ import { putBeforeBalancer, takeFromBalancer } from './edges.js';
 import { expected, suspect } from './expect.js';
 import { rootMs } from './observe/reply.js';
 
-/** The balancer keeps every request waiting before it sends it on, as one with a full queue does. */
+/**
+ * Fault: the balancer delays every request, as if its queue were full. The lab injects it with a proxy (`edge`) in front of its balancer.
+ * The proof times `GET /` with and without that proxy, and expects at least 90% of the delay as the difference.
+ */
 export const balancerSlow = defineFault<Edge>({
   id: 'balancer-slow',
-  title: 'the balancer keeps every request waiting',
+  title: 'the balancer delays every request',
   released: true,
   waits: true,
   at: 'none',
@@ -15,9 +18,12 @@ export const balancerSlow = defineFault<Edge>({
   starting: ({ lab, drawn }) => putBeforeBalancer(lab, { kind: 'delay', ms: drawn('delayMs') }),
   undo: ({ lab }, edge) => takeFromBalancer(lab, edge),
   async prove({ lab, drawn }, edge) {
-    const behind = await rootMs(lab.balancer.url);
-    const through = await rootMs(edge?.url ?? lab.balancer.url);
-    return { inForce: through - behind >= 0.9 * drawn('delayMs'), seen: `GET / takes ${through} ms, and ${behind} ms without that proxy` };
+    const msWithoutProxy = await rootMs(lab.balancer.url);
+    const msWithProxy = await rootMs(edge?.url ?? lab.balancer.url);
+    return {
+      inForce: msWithProxy - msWithoutProxy >= 0.9 * drawn('delayMs'),
+      seen: `GET / takes ${msWithProxy} ms, and ${msWithoutProxy} ms without that proxy`,
+    };
   },
   expect: () => expected(null, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -7,16 +7,21 @@ import type { LabNode } from '../lab-parts.js';
 import { type Authority, makeAuthority } from '../net/certificate.js';
 import { startTlsFront, type TlsFront } from '../net/tls-front.js';
 
-const GOOD_DAYS = 60;
+/** The certificates of the nodes that the fault does not target are valid for this many days. */
+const HEALTHY_CERTIFICATE_DAYS = 60;
 
+/** A proxy (`front`) that terminates TLS for one node. */
 export interface Fronted {
+  /** The node's id in the lab. */
   readonly node: string;
+  /** The node's id in the cluster file. */
   readonly name: string;
+  /** The path of the CA certificate. */
   readonly ca: string;
   readonly front: TlsFront;
 }
 
-async function frontOf(node: LabNode, authority: Authority, ca: string, daysLeft: number): Promise<Fronted> {
+async function startNodeTlsProxy(node: LabNode, authority: Authority, ca: string, daysLeft: number): Promise<Fronted> {
   const { id, name } = node.spec;
   const { hostname, port } = new URL(node.url);
   const front = await startTlsFront({ host: hostname, port: Number(port) }, authority.issue(name, daysLeft));
@@ -25,30 +30,36 @@ async function frontOf(node: LabNode, authority: Authority, ca: string, daysLeft
 
 const keyOf = (target: string): string => `behind-tls:${target}`;
 
-/** In a cluster that is asked over TLS already only the sick node gets another front. */
-const isPlain = (url: string): boolean => url.startsWith('http:');
+const isPlainHttp = (url: string): boolean => url.startsWith('http:');
 
-function sent(document: ClusterDocument, fronts: readonly Fronted[], sick: string): ClusterDocument {
+/** Points the cluster file at the TLS proxies. A node that already uses TLS keeps its URL, unless it is the fault's target. */
+function withTlsUrls(document: ClusterDocument, fronts: readonly Fronted[], target: string): ClusterDocument {
   return {
     ...document,
     nodes: document.nodes.map((node) => {
       const found = fronts.find(({ name }) => name === node.id);
-      if (found === undefined || (!isPlain(node.url) && found.node !== sick)) return node;
+      if (found === undefined || (!isPlainHttp(node.url) && found.node !== target)) return node;
       return { ...node, url: `https://${LOOPBACK}:${found.front.port}`, tls: { ca: found.ca } };
     }),
   };
 }
 
-/** Clients ask every node over TLS from now on; the certificate of the one at `place` holds for so many days, the others' for long. */
+/**
+ * Puts a TLS proxy in front of every node, for the certificate faults. The certificate of `target` expires in `daysLeft` days, which may
+ * be negative.
+ */
 export async function putBehindTls(lab: Lab, target: string, daysLeft: number): Promise<readonly Fronted[]> {
   const authority = makeAuthority();
   const ca = join(lab.internals.warden.dir, `authority-${target}.pem`);
   await writeFile(ca, authority.cert);
-  const fronts = await Promise.all(lab.nodes.map((node) => frontOf(node, authority, ca, node.spec.id === target ? daysLeft : GOOD_DAYS)));
-  lab.internals.cluster.put(keyOf(target), (document) => sent(document, fronts, target));
+  const fronts = await Promise.all(
+    lab.nodes.map((node) => startNodeTlsProxy(node, authority, ca, node.spec.id === target ? daysLeft : HEALTHY_CERTIFICATE_DAYS)),
+  );
+  lab.internals.cluster.put(keyOf(target), (document) => withTlsUrls(document, fronts, target));
   return fronts;
 }
 
+/** Reverts `putBehindTls`. */
 export function takeFromTls(lab: Lab, target: string, fronts: readonly Fronted[]): void {
   lab.internals.cluster.drop(keyOf(target));
   for (const { front } of fronts) front.close();

@@ -5,111 +5,122 @@ import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import { type Drawn, drawnFrom, drawnValue, type Ranges } from './ranges.js';
 
+/** The kind of component that a fault is injected into. */
 export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
 
-/** A lab and where in it the fault stands. */
+/** The context that every hook of a fault receives. */
 export interface Site {
   readonly lab: Lab;
-  /** Canonical; empty where the fault has no target. */
+  /** The fault's target, as the lab's id for it (e.g. `aisbf-3`). It is empty if the fault has no target. */
   readonly place: string;
-  /** The value of one of the record's `ranges` for this injection. */
+  /** Returns the value that was chosen from one of the fault's `ranges` for this injection. */
   drawn(name: string): number;
 }
 
 /**
- * A fault as its file writes it. `S` is what it keeps between being brought about and being healed, e.g. a second server.
- * Order: `starting`, the edits, the start of `nodes`, `standing`, `started`; healing is `undo`, the edits taken back, a restart of `nodes`.
+ * The definition of a fault: a defect that the lab can inject into a cluster, prove to be active, and revert.
+ * `S` is the state that it keeps from injection to revert, e.g. a second server.
+ *
+ * Injection runs `starting`, applies `setup` and `cluster`, restarts `nodes`, then runs `standing` and `started`.
+ * Reverting runs `undo`, removes the changes of `setup` and `cluster`, and restarts `nodes`.
  */
 export interface FaultRecord<S> {
   readonly id: string;
-  /** A sentence about the sick cluster. */
+  /** Describes what is wrong with the cluster, in one sentence. */
   readonly title: string;
-  /** The id of a fault that is injected and hidden in the same ways: what variations say of that one holds for this one. */
+  /** The id of a similar fault. Variations that mask or exclude that fault do the same for this one. */
   readonly like?: string;
-  /** True: released nodes can be brought to show it too. */
+  /** True if the fault also works on released AISBF nodes, and not only on fake ones. */
   readonly released: boolean;
-  /** The only engine that gives it; left out: any. */
+  /** The only engine that can inject the fault. By default any engine can. */
   readonly engine?: EngineName;
+  /** The kind of target. */
   readonly at: TargetKind;
-  /** True: a diagnosis of it takes minutes and hardly any work, since most requests wait for what does not respond. */
+  /** True if diagnosing the fault takes minutes but little CPU, because most requests wait for a timeout. */
   readonly waits?: true;
-  /** Sizes, limits, periods and shares that differ from one injection to the next: whoever finds the fault finds it anywhere in them. */
+  /** Parameters (sizes, limits, periods, shares) that vary between injections. The diagnosis must find the fault for any value. */
   readonly ranges?: Ranges;
-  /** Whether a lab has what the fault needs besides its target; left out: every lab has. */
+  /** Returns whether a lab has what the fault needs besides its target. By default every lab does. */
   isPossible?(spec: LabSpec): boolean;
-  /** Left out: every target of that kind. */
+  /** Returns the possible targets. The default is every component of the kind `at`. */
   targets?(spec: LabSpec): readonly string[];
-  /** Canonical ids of the nodes that must start anew for it. */
+  /** Returns the lab's ids of the nodes that must be restarted for the fault. */
   nodes?(spec: LabSpec, target: string): readonly string[];
+  /** Runs before `nodes` start, and returns the fault's state. */
   starting?(site: Site): Promise<S>;
-  /** How each of `nodes` is set up. `state` is what `starting` gave. */
+  /** Changes the configuration of each of `nodes`. `state` is the result of `starting`. */
   setup?(setup: NodeSetup, site: Site, state: S | undefined): NodeSetup;
-  /** Faults of credentials only. */
+  /** Changes the cluster file. Only credential faults use this. */
   cluster?(document: ClusterDocument, site: Site): ClusterDocument;
-  /** In place of `starting`, for what needs running nodes: only then does every engine know where they are. */
+  /** Replaces `starting` for faults that need running nodes: some engines know the nodes' addresses only then. */
   standing?(site: Site): Promise<S>;
+  /** Runs once the nodes are up. */
   started?(site: Site, state: S | undefined): Promise<void>;
+  /** Reverts what `starting`, `standing` and `started` did. */
   undo?(site: Site, state: S | undefined): Promise<void>;
+  /** Checks from outside whether the fault is active (`inForce`), and describes what it observed (`seen`). */
   prove(site: Site, state: S | undefined): Promise<Proof>;
+  /** Returns the finding that a correct diagnosis reports. */
   expect(spec: LabSpec, target: string): Expected;
 }
 
+/** A fault as `defineFault` returns it: its `FaultRecord` with the defaults filled in. */
 export interface Fault {
   readonly id: string;
   readonly title: string;
   readonly like?: string | undefined;
   readonly released: boolean;
-  /** Undefined: any. */
+  /** The only engine that can inject the fault, or undefined if any can. */
   readonly engine: EngineName | undefined;
   readonly at: TargetKind;
-  /** Whether a diagnosis of it mostly waits. */
+  /** True if diagnosing the fault mostly waits for timeouts. */
   readonly waits: boolean;
   /** Whether a lab has what the fault needs besides its target. */
   isPossible(spec: LabSpec): boolean;
-  /** Canonical ids; empty where the fault has no place. */
+  /** Returns the lab's ids of the possible targets, or an empty list if the fault takes none. */
   targets(spec: LabSpec): readonly string[];
-  /** Where it stands when no place is said; undefined where it has none. */
+  /** Returns the target to use if none is given, or undefined if the fault has none. */
   defaultTarget(spec: LabSpec): string | undefined;
   expect(spec: LabSpec, target: string): Expected;
   readonly ranges: Ranges;
   /**
-   * The fault at one target of a lab; nothing happens yet. `target` is one of `targets`, or empty.
-   * @param random draws the values of `ranges`; left out: the middle of each
+   * Binds the fault to a lab and a target, without injecting it yet. `target` is one of `targets`, or empty.
+   * @param random chooses the values of `ranges`. By default each is the geometric mean of its range.
    */
   on(lab: Lab, target: string, random?: () => number): TargetedFault;
 }
 
-const PLACES: Readonly<Record<TargetKind, (spec: LabSpec) => readonly string[]>> = {
+const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly string[]>> = {
   node: (spec) => spec.nodes.map(({ id }) => id),
   identity: (spec) => spec.identities.map(({ id }) => id),
   user: (spec) => spec.identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
   route: (spec) => spec.routes.map(({ id }) => id),
   provider: (spec) => spec.providers.map(({ id }) => id),
   environment: (spec) => [spec.staging.environment],
-  'node/provider': (spec) => spec.nodes.flatMap((node) => spec.providers.map((provider) => pairOf(node.id, provider.id))),
-  // Each fault of a table names those that show it.
+  'node/provider': (spec) => spec.nodes.flatMap((node) => spec.providers.map((provider) => joinTarget(node.id, provider.id))),
+  // A fault that targets a table lists its tables itself.
   table: () => [],
   none: () => [],
 };
 
-/** The catalogue's words: the last node, alice, chat-default, alpha, staging. */
-const USUAL: readonly string[] = ['alice', 'chat-default', 'alpha', 'staging'];
+/** The default identity, route, provider and environment, as docs/faults.md lists them. The default node is the last one. */
+const DEFAULT_TARGETS: readonly string[] = ['alice', 'chat-default', 'alpha', 'staging'];
 
-/** A node and a provider as one place. */
-const pairOf = (node: string, provider: string): string => `${node}/${provider}`;
+/** Joins a node and a provider into one target. */
+const joinTarget = (node: string, provider: string): string => `${node}/${provider}`;
 
-/** What `NODE/PROVIDER` names. */
+/** Splits a target of the form `NODE/PROVIDER`. */
 export function targetsIn(pair: string): { readonly node: string; readonly provider: string } {
   const [node = '', provider = ''] = pair.split('/');
   return { node, provider };
 }
 
-/** Whether a list names a fault, or the one that it is like. */
-export const isAmong = ({ id, like }: Fault, ids: readonly string[]): boolean => ids.some((one) => one === id || one === like);
+/** Returns whether `ids` contains the fault's id, or the id of the fault that it is `like`. */
+export const isAmong = ({ id, like }: Fault, ids: readonly string[]): boolean => ids.some((listed) => listed === id || listed === like);
 
 /** Defines a fault of your own, which `lab.inject` takes in place of an id. */
 export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
-  const targets = (spec: LabSpec): readonly string[] => record.targets?.(spec) ?? PLACES[record.at](spec);
+  const targets = (spec: LabSpec): readonly string[] => record.targets?.(spec) ?? TARGETS_BY_KIND[record.at](spec);
   return {
     id: record.id,
     title: record.title,
@@ -125,18 +136,18 @@ export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
       const possible = targets(spec);
       if (record.at === 'node') return possible.at(-1);
       if (record.at === 'node/provider')
-        return possible.findLast((target) => USUAL.includes(targetsIn(target).provider)) ?? possible.at(-1);
-      return possible.find((target) => USUAL.includes(target)) ?? possible[0];
+        return possible.findLast((target) => DEFAULT_TARGETS.includes(targetsIn(target).provider)) ?? possible.at(-1);
+      return possible.find((target) => DEFAULT_TARGETS.includes(target)) ?? possible[0];
     },
     expect: (spec, target) => record.expect(spec, target),
     on(lab, target, random) {
       const drawn = drawnFrom(record.ranges ?? {}, random);
-      return targetFault(record, { lab, place: target, drawn: (name) => drawnValue(drawn, name) }, drawn);
+      return bindFault(record, { lab, place: target, drawn: (name) => drawnValue(drawn, name) }, drawn);
     },
   };
 }
 
-function targetFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): TargetedFault {
+function bindFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): TargetedFault {
   const { lab, place: target } = site;
   const key = `${record.id}:${target}`;
   const nodes = (record.nodes?.(lab.spec, target) ?? []).map((id) => lab.node(id));
@@ -149,8 +160,8 @@ function targetFault<S>(record: FaultRecord<S>, site: Site, drawn: Drawn): Targe
     lab.internals.activeFaults.add(fault);
     state = await record.starting?.(site);
     const { setup, cluster } = record;
-    if (setup !== undefined) for (const node of nodes) node.setup.put(key, (now) => setup(now, site, state));
-    if (cluster !== undefined) lab.internals.cluster.put(key, (now) => cluster(now, site));
+    if (setup !== undefined) for (const node of nodes) node.setup.put(key, (current) => setup(current, site, state));
+    if (cluster !== undefined) lab.internals.cluster.put(key, (current) => cluster(current, site));
   }
 
   async function finish(): Promise<void> {

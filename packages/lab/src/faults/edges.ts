@@ -2,23 +2,23 @@ import type { Lab } from '../lab.js';
 import { type Edge, type EdgeBehaviour, startEdge } from '../net/edge.js';
 import type { Endpoint } from '../net/endpoint.js';
 
-/** Proxies that faults put in front of the balancer or of a node. */
+/** Faults inject misbehaving HTTP proxies ("edges") in front of the balancer or a node with these helpers. */
 
 function endpointOf(url: string): Endpoint {
   const { hostname, port } = new URL(url);
   return { host: hostname, port: Number(port) };
 }
 
-/** Starts a proxy that also ends with the lab. It would keep this process alive if its fault is never reverted. */
-async function startLabEdge(lab: Lab, to: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
-  const edge = await startEdge(to, behaviour);
+/** Starts a proxy that closes with the lab at the latest. Otherwise a fault that is never reverted would keep this process alive. */
+async function startLabEdge(lab: Lab, upstream: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
+  const edge = await startEdge(upstream, behaviour);
   lab.internals.warden.onRelease(() => void edge.close());
   return edge;
 }
 
 const KEY = 'edge-before-balancer';
 
-/** From now on clients reach the balancer through a proxy that behaves so; for them the two are one. */
+/** Starts a proxy in front of the balancer and makes it the cluster file's entry, so that clients take it for the balancer. */
 export async function putBeforeBalancer(lab: Lab, behaviour: EdgeBehaviour): Promise<Edge> {
   const edge = await startLabEdge(lab, endpointOf(lab.internals.cluster.current().entry.url), behaviour);
   lab.internals.cluster.put(KEY, (document) => ({ ...document, entry: { ...document.entry, url: edge.url } }));
@@ -30,7 +30,7 @@ export async function takeFromBalancer(lab: Lab, edge: Edge | undefined): Promis
   await edge?.close();
 }
 
-/** From now on clients and the balancer reach a node through a proxy that behaves so. */
+/** Starts a proxy in front of a node's own port, and points the links (`wires`) from clients and from the balancer at it. */
 export async function putBeforeNode(lab: Lab, target: string, behaviour: EdgeBehaviour): Promise<Edge> {
   const { own, wires } = lab.node(target);
   const edge = await startLabEdge(lab, own, behaviour);
@@ -46,22 +46,22 @@ export async function takeFromNode(lab: Lab, target: string, edge: Edge | undefi
   await edge?.close();
 }
 
-/** Proxies in front of every place that clients reach. */
+/** The proxies in front of the balancer and of every node. */
 export interface Edges {
   readonly nodes: ReadonlyMap<string, Edge>;
   readonly balancer: Edge;
 }
 
-const idsOf = (lab: Lab): readonly string[] => lab.nodes.map(({ spec }) => spec.id);
+const nodeIds = (lab: Lab): readonly string[] => lab.nodes.map(({ spec }) => spec.id);
 
-/** From now on whoever reaches balancer or nodes comes through a proxy that behaves so. */
+/** Starts a proxy in front of the balancer and of every node. */
 export async function putBeforeAll(lab: Lab, behaviour: EdgeBehaviour): Promise<Edges> {
   const balancer = await putBeforeBalancer(lab, behaviour);
-  const edges = await Promise.all(idsOf(lab).map(async (id) => [id, await putBeforeNode(lab, id, behaviour)] as const));
+  const edges = await Promise.all(nodeIds(lab).map(async (id) => [id, await putBeforeNode(lab, id, behaviour)] as const));
   return { balancer, nodes: new Map(edges) };
 }
 
 export async function takeFromAll(lab: Lab, edges: Edges | undefined): Promise<void> {
   await takeFromBalancer(lab, edges?.balancer);
-  await Promise.all(idsOf(lab).map((id) => takeFromNode(lab, id, edges?.nodes.get(id))));
+  await Promise.all(nodeIds(lab).map((id) => takeFromNode(lab, id, edges?.nodes.get(id))));
 }

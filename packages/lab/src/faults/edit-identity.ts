@@ -1,17 +1,22 @@
 import type { ClusterDocument, ClusterIdentity } from '../files/cluster-document.js';
 
-/** The cluster file with one identity's entry changed. */
+/** Returns a copy of the cluster file in which `change` is applied to the identity with that name. */
 export function editIdentity(
   document: ClusterDocument,
   name: string,
   change: (identity: ClusterIdentity) => ClusterIdentity,
 ): ClusterDocument {
-  return { ...document, identities: document.identities.map((one) => (one.kind !== 'dashboard' && one.id === name ? change(one) : one)) };
+  return {
+    ...document,
+    identities: document.identities.map((identity) =>
+      identity.kind !== 'dashboard' && identity.id === name ? change(identity) : identity,
+    ),
+  };
 }
 
-/** How the cluster file declares that identity. */
+/** Returns the cluster file's entry for the identity with that name. */
 export function declared(document: ClusterDocument, name: string): ClusterIdentity {
-  const found = document.identities.find((one): one is ClusterIdentity => one.kind !== 'dashboard' && one.id === name);
+  const found = document.identities.find((identity): identity is ClusterIdentity => identity.kind !== 'dashboard' && identity.id === name);
   if (found === undefined) throw new Error(`Failed to find the identity ${name} in the lab's cluster file. Please report this.`);
   return found;
 }

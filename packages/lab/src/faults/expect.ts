@@ -1,7 +1,7 @@
 import type { Expected } from '../lab.js';
 import { identityOf, type LabSpec, nodeOf, routeOf } from '../spec/spec.js';
 
-/** The four rows of the playbook's table, as the diagnosis spells them. */
+/** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */
 export const symptoms = {
   everyOther: 'every-other-request-fails',
   notVisible: 'change-not-visible',
@@ -11,6 +11,7 @@ export const symptoms = {
 
 type Suspect = Expected['culprits'][number];
 
+/** Builds the suspects that a fault expects the diagnosis to name: a kind of component (`factor`) and its name (`level`). */
 export const suspect = {
   node: (spec: LabSpec, id: string): Suspect => ({ factor: 'node', level: nodeOf(spec, id).name }),
   identity: (spec: LabSpec, id: string): Suspect => ({ factor: 'identity', level: identityOf(spec, id).name }),
@@ -23,12 +24,17 @@ export const suspect = {
   everything: { factor: 'everything', level: '*' },
 } as const;
 
-/** An expectation with exit code 1. */
+/**
+ * Describes the finding that a fault must cause, with exit code 1.
+ * @param symptom one of `symptoms`, or null if none applies
+ * @param layer the layer of the cluster that is at fault, e.g. `database`
+ * @param fix the kind of fix that is needed, e.g. `credentials`
+ */
 export function expected(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
   return { symptom, layer, culprits, fix, exitCode: 1 };
 }
 
-/** An expectation of a warning, which leaves the exit code at 0. */
+/** Like `expected`, but for a warning, which leaves the exit code at 0. */
 export function expectedWarning(symptom: string | null, layer: string, fix: string, ...culprits: readonly Suspect[]): Expected {
   return { symptom, layer, culprits, fix, exitCode: 0 };
 }

@@ -1,17 +1,17 @@
 import type { LabNode } from '../lab-parts.js';
 import { removeFile } from './observe/on-sqlite.js';
 
-/** MySQL cannot be reached from these nodes: what they start with then, they keep. */
+/** Blocks the nodes' connections to MySQL. A node that starts now falls back to SQLite and stays there until it is restarted. */
 export async function cutMysql(nodes: readonly LabNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.wires.mysql.refuse()));
 }
 
-/** MySQL can be reached again; the nodes do not notice. */
+/** Unblocks MySQL. Nodes that have fallen back to SQLite do not notice. */
 export async function restoreMysql(nodes: readonly LabNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.wires.mysql.revert()));
 }
 
-/** Ends the nodes and takes their files away, so that they start as on the first day. */
+/** Stops the nodes and deletes their SQLite files, so that their next start is clean. */
 export async function forgetFile(nodes: readonly LabNode[]): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {

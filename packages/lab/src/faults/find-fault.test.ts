@@ -7,7 +7,7 @@ import { allFaults, faultTargets } from './registry.js';
 
 const spec = labSpec({ nodes: 3 });
 
-describe('a fault is asked for', () => {
+describe('findFault', () => {
   it.each([
     ['node-down', 'aisbf-3'],
     ['token-scope-mcp', 'alice'],
@@ -16,42 +16,42 @@ describe('a fault is asked for', () => {
     ['provider-down', 'alpha'],
     ['shared-prefix', 'staging'],
     ['all-nodes-fell-back', ''],
-  ])('%s stands by default at %s', (id, target) => {
+  ])('%s has the default target %s', (id, target) => {
     expect(findFault(id, spec).place).toBe(target);
   });
 
-  it('at a place, which may hold a colon after the first', () => {
+  it('takes the target from after the first colon', () => {
     expect(findFault('node-down:aisbf-1', spec)).toMatchObject({ fault: { id: 'node-down' }, place: 'aisbf-1' });
   });
 
-  it('that there is none of: the nearest and all others are said', () => {
+  it('rejects an unknown fault, suggests the closest and lists all', () => {
     expect(() => findFault('node-dwon', spec)).toThrow(LabUsageError);
     expect(() => findFault('node-dwon', spec)).toThrow(/Did you mean node-down\?.*provider-down/);
   });
 
-  it('where it cannot stand: the nearest and all others are said', () => {
+  it('rejects an unknown target, suggests the closest and lists all', () => {
     expect(() => findFault('node-down:aisbf-9', spec)).toThrow(/Did you mean aisbf-\d\?.*aisbf-1, aisbf-2, aisbf-3/);
     expect(() => findFault('token-scope-mcp:ops', spec)).toThrow(/admin, alice, bob, probe/);
     expect(() => findFault('all-nodes-fell-back:aisbf-1', spec)).toThrow(/the fault has no such target/);
   });
 
-  it('that a lab of one node has no room for', () => {
-    expect(() => findFault('balancer-misses-node', labSpec({ nodes: 1 }))).toThrow(/take more nodes/);
+  it('rejects a fault that needs more nodes than the lab has', () => {
+    expect(() => findFault('balancer-misses-node', labSpec({ nodes: 1 }))).toThrow(/use more nodes/);
   });
 });
 
 describe('the catalogue', () => {
-  it('has every id once, each with a title that says what is wrong', () => {
+  it('has unique ids and no empty title', () => {
     const ids = allFaults.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
     for (const { title } of allFaults) expect(title).toMatch(/\S/);
   });
 
-  it('expects culprits under the names of a disguised lab', () => {
-    const other = disguise(spec, 5);
+  it('expects suspects under their random names if the lab uses random names', () => {
+    const renamedSpec = disguise(spec, 5);
     for (const fault of allFaults.filter(({ at }) => ['node', 'user', 'identity', 'route'].includes(at))) {
-      for (const { place: target } of faultTargets(fault, other)) {
-        const levels = fault.expect(other, target ?? '').culprits.map(({ level }) => level);
+      for (const { place: target } of faultTargets(fault, renamedSpec)) {
+        const levels = fault.expect(renamedSpec, target ?? '').culprits.map(({ level }) => level);
         expect(levels).not.toContain(target);
       }
     }

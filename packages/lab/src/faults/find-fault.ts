@@ -7,11 +7,11 @@ import { knownFaults } from './registry.js';
 
 export interface FoundFault {
   readonly fault: Fault;
-  /** Empty where the fault has no place. */
+  /** The fault's target. It is empty if the fault takes none. */
   readonly place: string;
 }
 
-/** `ID[:PLACE]`. */
+/** Parses a fault given as `ID[:TARGET]`. */
 export function parseRequest(request: FaultRequest | string): FaultRequest {
   if (typeof request !== 'string') return request;
   const colon = request.indexOf(':');
@@ -19,8 +19,8 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
 }
 
 /**
- * The fault that is asked for and where it stands.
- * @throws LabUsageError for an unknown fault, or a place where it cannot stand; lists the others.
+ * Looks up the requested fault and its target in a lab.
+ * @throws LabUsageError for an unknown fault or target. The message lists the valid ones.
  */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
   const { id, place } = parseRequest(request);
@@ -40,17 +40,17 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
   }
   const targets = fault.targets(spec);
   if (target === undefined) {
-    const usual = fault.defaultTarget(spec);
-    if (usual !== undefined) return { fault, place: usual };
+    const defaultTarget = fault.defaultTarget(spec);
+    if (defaultTarget !== undefined) return { fault, place: defaultTarget };
     if (fault.at === 'none') return { fault, place: '' };
-    throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please take more nodes.`);
+    throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please use more nodes.`);
   }
   if (targets.includes(target)) return { fault, place: target };
-  const please = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of: ${targets.join(', ')}.`;
-  throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${please}`);
+  const advice = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of: ${targets.join(', ')}.`;
+  throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);
 }
 
-/** @throws LabUsageError if nodes of that kind cannot show the fault */
+/** @throws LabUsageError if the fault works only on fake nodes and the lab has released ones */
 export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): void {
   if (released || kind !== 'real') return;
   throw new LabUsageError(
@@ -59,9 +59,9 @@ export function demandNodeKind({ id, released }: Fault, kind: NodeKindName): voi
 }
 
 /** @throws LabUsageError if the fault needs the other engine */
-export function demandEngine({ id, engine: only }: Fault, engine: EngineName): void {
-  if (only === undefined || only === engine) return;
+export function demandEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
+  if (requiredEngine === undefined || requiredEngine === engine) return;
   throw new LabUsageError(
-    `Failed to inject ${id}: only the ${only} engine can inject it. Please use --engine ${only} for it, or engine: '${only}' in a test.`,
+    `Failed to inject ${id}: only the ${requiredEngine} engine can inject it. Please use --engine ${requiredEngine} for it, or engine: '${requiredEngine}' in a test.`,
   );
 }

@@ -4,10 +4,14 @@ import { defineFault } from './define-fault.js';
 import { type Edges, putBeforeAll, takeFromAll } from './edges.js';
 import { expected, suspect } from './expect.js';
 
-/** A firewall in front of the whole cluster stops serving a client for good once it has sent so many requests. */
+/**
+ * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
+ * (`edges`) that share one counter per client. The proof uses up the allowance under a new User-Agent, then shows that another client is
+ * still served.
+ */
 export const firewallBansClients = defineFault<Edges>({
   id: 'firewall-bans-clients',
-  title: 'a firewall in front of balancer and nodes bans a client after so many requests',
+  title: 'a firewall in front of balancer and nodes bans a client after a number of requests',
   released: true,
   at: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
@@ -18,17 +22,17 @@ export const firewallBansClients = defineFault<Edges>({
     const headers = { 'user-agent': `lab-${randomUUID()}` };
     const [first] = lab.nodes;
     const url = first?.url ?? lab.balancer.url;
-    const most = Math.round(drawn('requests'));
+    const allowedRequests = Math.round(drawn('requests'));
     let served = 0;
-    while (served <= most) {
+    while (served <= allowedRequests) {
       const reply = await send(`${url}/`, { headers }).catch(() => undefined);
       if (reply === undefined) break;
       served += 1;
     }
-    const again = await send(`${url}/`).then(({ status }) => status === 200);
+    const isOtherClientServed = await send(`${url}/`).then(({ status }) => status === 200);
     return {
-      inForce: served === most && again,
-      seen: `one client gets ${served} responses to GET /, and another one ${again ? 'is served after that' : 'is not served either'}`,
+      inForce: served === allowedRequests && isOtherClientServed,
+      seen: `one client gets ${served} responses to GET /, and another one ${isOtherClientServed ? 'is served after that' : 'is not served either'}`,
     };
   },
   expect: () => expected(null, 'network', 'infrastructure', suspect.everything),

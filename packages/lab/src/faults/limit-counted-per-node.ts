@@ -9,83 +9,87 @@ import { expected, suspect } from './expect.js';
 import { fileOf } from './observe/files.js';
 
 const KEY = 'limit-counted-per-node';
-/** More than anybody else asks of a node in a minute. */
-const PER_MINUTE = 300;
-const AT_ONCE = 20;
-const LIMITED = 'limited';
-const WITNESS = 'limited-witness';
+/** The rate limit. It is high enough that no other client of the lab reaches it. */
+const REQUESTS_PER_MINUTE = 300;
+const BATCH_SIZE = 20;
+const DECLARED_USER = 'limited';
+const PROOF_USER = 'limited-witness';
 
-/** Tokens of users that nobody else uses: the one that the cluster file names, and the one that proves it. */
+/** The tokens of 2 users that exist only for this fault. The cluster file declares `limited`, and the proof uses `witness`. */
 interface Tokens {
   readonly limited: string;
   readonly witness: string;
 }
 
-const usersOf = (lab: Lab): string => `${lab.spec.environments.production.schema}.users`;
-const tokensOf = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_api_tokens`;
+const usersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.users`;
+const tokensTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_api_tokens`;
 
 async function addUser(lab: Lab, username: string): Promise<string> {
   const token = randomBytes(24).toString('base64url');
   await lab.mysql.root(
-    `INSERT INTO ${usersOf(lab)} (username, password_hash, role, created_by, email_verified, display_name, tier_id)
+    `INSERT INTO ${usersTable(lab)} (username, password_hash, role, created_by, email_verified, display_name, tier_id)
       VALUES (?, SHA2(?, 256), 'user', 'seed', 1, ?, NULL)`,
     [username, token, username],
   );
   await lab.mysql.root(
-    `INSERT INTO ${tokensOf(lab)} (user_id, token, description, scope) SELECT id, ?, 'seed', 'both' FROM ${usersOf(lab)} WHERE username = ?`,
+    `INSERT INTO ${tokensTable(lab)} (user_id, token, description, scope) SELECT id, ?, 'seed', 'both' FROM ${usersTable(lab)} WHERE username = ?`,
     [token, username],
   );
   return token;
 }
 
-function limiting(setup: NodeSetup): NodeSetup {
-  const often = { requests_per_minute: PER_MINUTE, requests_per_hour: 100 * PER_MINUTE };
-  const limits = { enabled: true, api: often, general: { ...often, requests_per_minute: 10 * PER_MINUTE } };
+function withRateLimit(setup: NodeSetup): NodeSetup {
+  const apiLimit = { requests_per_minute: REQUESTS_PER_MINUTE, requests_per_hour: 100 * REQUESTS_PER_MINUTE };
+  const limits = { enabled: true, api: apiLimit, general: { ...apiLimit, requests_per_minute: 10 * REQUESTS_PER_MINUTE } };
   return { ...setup, aisbf: { ...setup.aisbf, client_rate_limiting: limits } };
 }
 
-/** The owner of the cluster takes the limit for one of the cluster; nodes count in their own memory. */
+/**
+ * Fault: the cluster file declares a rate limit for the whole cluster, but each node counts requests in its own memory. The lab enables
+ * the limit on every node and declares it. The proof exhausts the limit on one node and shows that a second node still serves the same
+ * user.
+ */
 export const limitCountedPerNode = defineFault<Tokens>({
   id: KEY,
-  title: 'a limit of clients that is meant for the cluster is counted by each node for itself',
+  title: 'a client rate limit that is meant for the whole cluster is counted per node',
   released: false,
   at: 'none',
   nodes: (spec) => spec.nodes.map(({ id }) => id),
-  setup: limiting,
+  setup: withRateLimit,
   async starting({ lab }) {
-    const tokens = { limited: await addUser(lab, LIMITED), witness: await addUser(lab, WITNESS) };
+    const tokens = { limited: await addUser(lab, DECLARED_USER), witness: await addUser(lab, PROOF_USER) };
     const file = join(lab.internals.warden.dir, `${KEY}.token`);
     await writeFile(file, tokens.limited);
-    const identity = { id: LIMITED, kind: 'user' as const, username: LIMITED, token: { file } };
-    const rateLimit = { requests: PER_MINUTE, windowSeconds: 60, counted: 'cluster' as const, identity };
+    const identity = { id: DECLARED_USER, kind: 'user' as const, username: DECLARED_USER, token: { file } };
+    const rateLimit = { requests: REQUESTS_PER_MINUTE, windowSeconds: 60, counted: 'cluster' as const, identity };
     lab.internals.cluster.put(`${KEY}/declared`, (document) => ({ ...document, rateLimit }));
     return tokens;
   },
   async undo({ lab }) {
     lab.internals.cluster.drop(`${KEY}/declared`);
-    const ours = `SELECT id FROM ${usersOf(lab)} WHERE username IN (?, ?)`;
-    await lab.mysql.root(`DELETE FROM ${tokensOf(lab)} WHERE user_id IN (${ours})`, [LIMITED, WITNESS]);
-    await lab.mysql.root(`DELETE FROM ${usersOf(lab)} WHERE username IN (?, ?)`, [LIMITED, WITNESS]);
+    const addedUserIds = `SELECT id FROM ${usersTable(lab)} WHERE username IN (?, ?)`;
+    await lab.mysql.root(`DELETE FROM ${tokensTable(lab)} WHERE user_id IN (${addedUserIds})`, [DECLARED_USER, PROOF_USER]);
+    await lab.mysql.root(`DELETE FROM ${usersTable(lab)} WHERE username IN (?, ?)`, [DECLARED_USER, PROOF_USER]);
   },
   async prove({ lab }, tokens) {
     const files = await Promise.all(lab.nodes.map((node) => fileOf(node, 'aisbf.json')));
-    const limited = files.filter((file) => file.includes(`"requests_per_minute": ${PER_MINUTE}`)).length;
+    const limitingNodes = files.filter((file) => file.includes(`"requests_per_minute": ${REQUESTS_PER_MINUTE}`)).length;
     const [first, second] = lab.nodes;
     if (tokens === undefined || first === undefined || second === undefined)
-      return { inForce: false, seen: `${limited} nodes limit their clients to ${PER_MINUTE} a minute` };
-    const path = `/api/u/${WITNESS}/providers`;
+      return { inForce: false, seen: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute` };
+    const path = `/api/u/${PROOF_USER}/providers`;
     let sent = 0;
     let isRejected = false;
-    // Several at once: a busy machine sends too few one after the other within the minute.
-    while (!isRejected && sent < 2 * PER_MINUTE) {
-      const replies = await Promise.all(Array.from({ length: AT_ONCE }, () => send(`${first.url}${path}`, { token: tokens.witness })));
+    // Requests are sent in batches, because a busy machine could not reach the limit within 1 minute one at a time.
+    while (!isRejected && sent < 2 * REQUESTS_PER_MINUTE) {
+      const replies = await Promise.all(Array.from({ length: BATCH_SIZE }, () => send(`${first.url}${path}`, { token: tokens.witness })));
       isRejected = replies.some(({ status }) => status === 429);
-      sent += AT_ONCE;
+      sent += BATCH_SIZE;
     }
-    const elsewhere = (await send(`${second.url}${path}`, { token: tokens.witness })).status;
+    const secondNodeStatus = (await send(`${second.url}${path}`, { token: tokens.witness })).status;
     return {
-      inForce: limited === lab.nodes.length && isRejected && elsewhere !== 429,
-      seen: `${limited} nodes limit their clients to ${PER_MINUTE} a minute; one ${isRejected ? 'rejected' : 'rejects no'} client within ${sent} requests, the next then returned ${elsewhere}`,
+      inForce: limitingNodes === lab.nodes.length && isRejected && secondNodeStatus !== 429,
+      seen: `${limitingNodes} nodes limit their clients to ${REQUESTS_PER_MINUTE} a minute; the first ${isRejected ? 'rejected' : 'did not reject'} a client within ${sent} requests, the second then returned ${secondNodeStatus}`,
     };
   },
   expect: () => expected(null, 'node', 'infrastructure', suspect.setting('client_rate_limiting')),

@@ -5,21 +5,23 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { type HeldSessions, heldSessions, refusalOf } from './mysql-sessions.js';
 
-interface Full {
+interface FaultState {
   readonly sessions: HeldSessions;
+  /** The value of `max_connections` before the fault. */
   readonly before: number;
   readonly refilling: Repeated;
 }
 
-const limitOf = async ({ mysql }: Lab): Promise<number> => Number((await mysql.root('SELECT @@GLOBAL.max_connections AS n'))[0]?.['n']);
+const readMaxConnections = async ({ mysql }: Lab): Promise<number> =>
+  Number((await mysql.root('SELECT @@GLOBAL.max_connections AS n'))[0]?.['n']);
 
-/** How often in a row the server must refuse: a node's connection that ends meanwhile leaves its place. */
-const REFUSALS = 5;
+/** The server counts as full after this many refusals in a row, because a node's connection may end meanwhile and free a slot. */
+const REFUSALS_WHEN_FULL = 5;
 
 const REFILL_INTERVAL_MS = 200;
 
-async function fill({ open }: HeldSessions): Promise<void> {
-  for (let refused = 0; refused < REFUSALS; ) {
+async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
+  for (let refused = 0; refused < REFUSALS_WHEN_FULL; ) {
     try {
       await open('staging');
       refused = 0;
@@ -30,25 +32,28 @@ async function fill({ open }: HeldSessions): Promise<void> {
   }
 }
 
-/** Another client holds every connection that the shared MySQL accepts. */
-export const mysqlConnectionLimit = defineFault<Full>({
+/**
+ * Fault: another client holds every connection that the shared MySQL accepts. The lab lowers `max_connections` and keeps all slots
+ * occupied. The proof shows that one more login gets "Too many connections".
+ */
+export const mysqlConnectionLimit = defineFault<FaultState>({
   id: 'mysql-connection-limit',
   title: 'other clients hold every connection that the shared MySQL accepts',
   released: true,
   at: 'none',
-  // The least that MariaDB takes is 10.
+  // MariaDB accepts no limit below 10.
   ranges: { connections: [10, 80] },
   async standing({ lab, drawn }) {
-    const [sessions, before] = [heldSessions(lab), await limitOf(lab)];
+    const [sessions, before] = [heldSessions(lab), await readMaxConnections(lab)];
     await lab.mysql.script(`SET GLOBAL max_connections = ${Math.round(drawn('connections'))}`);
-    await fill(sessions);
-    // A node may close an idle connection later, and the free place would end the fault.
-    return { sessions, before, refilling: againAndAgain(lab, REFILL_INTERVAL_MS, () => fill(sessions)) };
+    await occupyAllConnections(sessions);
+    // A node may close an idle connection later, and the free slot would end the fault.
+    return { sessions, before, refilling: againAndAgain(lab, REFILL_INTERVAL_MS, () => occupyAllConnections(sessions)) };
   },
-  async undo({ lab }, full) {
-    await full?.refilling.stop();
-    await full?.sessions.end();
-    if (full !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${full.before}`);
+  async undo({ lab }, state) {
+    await state?.refilling.stop();
+    await state?.sessions.end();
+    if (state !== undefined) await lab.mysql.script(`SET GLOBAL max_connections = ${state.before}`);
   },
   async prove({ lab }) {
     const refusal = await refusalOf(lab, 'production');

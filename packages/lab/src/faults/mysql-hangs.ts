@@ -5,7 +5,10 @@ import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
 
-/** The process of the shared MySQL stands still, as on a disk that does not respond: it accepts connections and greets nobody. */
+/**
+ * Fault: the shared MySQL hangs, as on an unresponsive disk. The lab freezes its process. The proof shows that the port still accepts
+ * connections but the server sends no greeting.
+ */
 export const mysqlHangs = defineFault({
   id: 'mysql-hangs',
   title: 'the shared MySQL accepts connections and never responds',
@@ -15,9 +18,12 @@ export const mysqlHangs = defineFault({
   started: async ({ lab }) => lab.mysql.freeze(),
   undo: async ({ lab }) => lab.mysql.thaw(),
   async prove({ lab }) {
-    const open = await listens(lab.mysql.endpoint);
-    const greets = await speaks(lab.mysql.endpoint, TIMEOUT_MS);
-    return { inForce: open && !greets, seen: `its port is ${open ? 'open' : 'closed'}, and it ${greets ? 'greets' : 'says nothing'}` };
+    const isOpen = await listens(lab.mysql.endpoint);
+    const sendsGreeting = await speaks(lab.mysql.endpoint, TIMEOUT_MS);
+    return {
+      inForce: isOpen && !sendsGreeting,
+      seen: `its port is ${isOpen ? 'open' : 'closed'}, and it ${sendsGreeting ? 'sends a greeting' : 'sends nothing'}`,
+    };
   },
   expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -3,8 +3,8 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { heldSessions } from './mysql-sessions.js';
 
-/** What the server says to an update of the nodes that changes nothing; undefined: it takes it. */
-async function refusedUpdate(lab: Lab): Promise<string | undefined> {
+/** Sends an UPDATE that matches no row, with the nodes' account. Returns the error message, or undefined if it succeeds. */
+async function tryUpdate(lab: Lab): Promise<string | undefined> {
   const sessions = heldSessions(lab);
   try {
     const connection = await sessions.open('production');
@@ -17,16 +17,19 @@ async function refusedUpdate(lab: Lab): Promise<string | undefined> {
   }
 }
 
-/** The address of the primary leads to a server that takes no writes any more, as after a failover. */
+/**
+ * Fault: the primary's address leads to a read-only server, as after a failover. The lab sets `read_only`. The proof shows that the nodes'
+ * account cannot run an UPDATE.
+ */
 export const mysqlReadOnly = defineFault({
   id: 'mysql-read-only',
-  title: 'the shared MySQL takes no writes',
+  title: 'the shared MySQL is read-only',
   released: true,
   at: 'none',
   started: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 1'),
   undo: ({ lab }) => lab.mysql.script('SET GLOBAL read_only = 0'),
   async prove({ lab }) {
-    const refusal = await refusedUpdate(lab);
+    const refusal = await tryUpdate(lab);
     return { inForce: refusal?.includes('read-only') === true, seen: `an update by the nodes' account: ${refusal ?? 'accepted'}` };
   },
   expect: () => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.store('mysql')),

@@ -2,11 +2,14 @@ import { type Connection, createConnection } from 'mysql2/promise';
 import type { Lab } from '../lab.js';
 import type { EnvironmentName } from '../spec/spec.js';
 
-/** Sessions that a fault keeps open on the lab's MySQL, as another client would. */
+/** MySQL sessions that a fault keeps open, as another client would. */
 export interface HeldSessions {
-  /** @throws the server's refusal */
+  /**
+   * Logs in with the account that the nodes of that environment use.
+   * @throws the server's error if it refuses the login
+   */
   open(environment: EnvironmentName): Promise<Connection>;
-  /** Ends them on the server as well: one that waits for a lock would not notice that its client has gone. */
+  /** Ends all sessions, on the server too: a session that waits for a lock would not notice that its client has gone. */
   end(): Promise<void>;
 }
 
@@ -29,7 +32,7 @@ export function heldSessions({ mysql, spec, internals: { secrets } }: Lab): Held
     },
     async end() {
       for (const connection of held.splice(0).toReversed()) {
-        // It may have ended by itself.
+        // KILL fails if the session has already ended.
         await mysql.script(`KILL ${connection.threadId}`).catch(() => undefined);
         connection.destroy();
       }
@@ -37,7 +40,7 @@ export function heldSessions({ mysql, spec, internals: { secrets } }: Lab): Held
   };
 }
 
-/** Why the server turns the nodes' account away; undefined: it does not. */
+/** Tries to log in with the nodes' account. Returns the error message, or undefined if the login succeeds. */
 export async function refusalOf(lab: Lab, environment: EnvironmentName): Promise<string | undefined> {
   const sessions = heldSessions(lab);
   try {

@@ -3,28 +3,34 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { heldSessions } from './mysql-sessions.js';
 
-const PROOFS = 3;
-/** No healthy server makes one account wait so much longer than another. */
-const SLOW_MS = 300;
+const SAMPLES = 3;
+/** On a healthy server, one account's login never takes this much longer than another's. */
+const MIN_EXTRA_LOGIN_MS = 300;
 
-async function msOf(work: () => Promise<unknown>): Promise<number> {
-  const from = performance.now();
+async function measureMs(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
   await work();
-  return performance.now() - from;
+  return performance.now() - startMs;
 }
 
-/** How much longer a login of the nodes' account takes than one of root, until the first statement is answered. A busy machine is slow with both. */
-async function extraMs(lab: Lab): Promise<number> {
+/**
+ * Measures how much longer a login and first statement take for the nodes' account than for root. Comparing them cancels out a busy
+ * machine.
+ */
+async function measureExtraLoginMs(lab: Lab): Promise<number> {
   const sessions = heldSessions(lab);
   try {
-    const own = await msOf(async () => (await sessions.open('production')).query('SELECT 1'));
-    return own - (await msOf(() => lab.mysql.root('SELECT 1')));
+    const nodeLoginMs = await measureMs(async () => (await sessions.open('production')).query('SELECT 1'));
+    return nodeLoginMs - (await measureMs(() => lab.mysql.root('SELECT 1')));
   } finally {
     await sessions.end();
   }
 }
 
-/** Every new connection waits, as where MySQL looks up the names of its clients and DNS is slow. */
+/**
+ * Fault: every new MySQL connection is delayed, as when the server resolves client names through a slow DNS. The lab puts a sleep into
+ * `init_connect`, which MySQL skips for root. The proof takes the median of 3 comparisons between the nodes' account and root.
+ */
 export const mysqlSlow = defineFault({
   id: 'mysql-slow',
   title: 'the shared MySQL is slow to accept connections',
@@ -35,10 +41,10 @@ export const mysqlSlow = defineFault({
   started: ({ lab, drawn }) => lab.mysql.script(`SET GLOBAL init_connect = 'DO SLEEP(${(drawn('delayMs') / 1000).toFixed(3)})'`),
   undo: ({ lab }) => lab.mysql.script("SET GLOBAL init_connect = ''"),
   async prove({ lab }) {
-    const took: number[] = [];
-    for (let nth = 0; nth < PROOFS; nth++) took.push(await extraMs(lab));
-    const median = Math.round(took.toSorted((a, b) => a - b)[1] ?? 0);
-    return { inForce: median >= SLOW_MS, seen: `a login of the nodes' account takes ${median} ms longer than one of root` };
+    const samplesMs: number[] = [];
+    for (let sample = 0; sample < SAMPLES; sample++) samplesMs.push(await measureExtraLoginMs(lab));
+    const medianMs = Math.round(samplesMs.toSorted((a, b) => a - b)[1] ?? 0);
+    return { inForce: medianMs >= MIN_EXTRA_LOGIN_MS, seen: `a login of the nodes' account takes ${medianMs} ms longer than one of root` };
   },
   expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

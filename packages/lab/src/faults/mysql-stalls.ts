@@ -3,13 +3,16 @@ import { againAndAgain, type Repeated } from './again-and-again.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 
-const PROVEN_WITHIN_MS = 5_000;
-const LOOK_MS = 50;
+const PROOF_DURATION_MS = 5_000;
+const POLL_INTERVAL_MS = 50;
 
-/** The shared MySQL answers nobody for a while, again and again: a disk that is busy with backups, or a host without processor time. */
+/**
+ * Fault: the shared MySQL stalls repeatedly, as with a disk that is busy with backups or a starved host. The lab freezes and thaws its
+ * process in a loop. The proof times `SELECT 1` for longer than one cycle, and expects both a fast and a stalled query.
+ */
 export const mysqlStalls = defineFault<Repeated>({
   id: 'mysql-stalls',
-  title: 'the shared MySQL stalls again and again',
+  title: 'the shared MySQL stalls repeatedly',
   released: true,
   at: 'none',
   ranges: { stallMs: [500, 2_000], betweenMs: [300, 1_200] },
@@ -21,14 +24,17 @@ export const mysqlStalls = defineFault<Repeated>({
     }),
   undo: async (_, state) => state?.stop(),
   async prove({ lab, drawn }) {
-    const took: number[] = [];
-    for (const from = performance.now(); performance.now() - from < PROVEN_WITHIN_MS; await sleep(LOOK_MS)) {
+    const durationsMs: number[] = [];
+    for (const startMs = performance.now(); performance.now() - startMs < PROOF_DURATION_MS; await sleep(POLL_INTERVAL_MS)) {
       const sentMs = performance.now();
       await lab.mysql.root('SELECT 1');
-      took.push(Math.round(performance.now() - sentMs));
+      durationsMs.push(Math.round(performance.now() - sentMs));
     }
-    const [least, most] = [Math.min(...took), Math.max(...took)];
-    return { inForce: most >= 0.5 * drawn('stallMs') && least < 0.5 * drawn('stallMs'), seen: `SELECT 1 takes ${least} to ${most} ms` };
+    const [fastestMs, slowestMs] = [Math.min(...durationsMs), Math.max(...durationsMs)];
+    return {
+      inForce: slowestMs >= 0.5 * drawn('stallMs') && fastestMs < 0.5 * drawn('stallMs'),
+      seen: `SELECT 1 takes ${fastestMs} to ${slowestMs} ms`,
+    };
   },
   expect: () => expected(null, 'database', 'infrastructure', suspect.store('mysql')),
 });

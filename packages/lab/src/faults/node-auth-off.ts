@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { chatOn, inShort, usualProvider } from './observe/chat.js';
 
-/** A node asks nobody for a token; released AISBF ships like this. */
+/**
+ * Fault: one node has authentication disabled, which is AISBF's default. The lab restarts the node with that setting. The proof shows that
+ * a chat without a token reaches the provider.
+ */
 export const nodeAuthOff = defineFault({
   id: 'node-auth-off',
   title: 'authentication is disabled on one node',
@@ -12,12 +15,12 @@ export const nodeAuthOff = defineFault({
   setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, auth: { ...setup.aisbf.auth, enabled: false } } }),
   async prove({ lab, place: target }) {
     const provider = usualProvider(lab).id;
-    const before = await lab.upstreams.count(provider);
+    const callsBefore = await lab.upstreams.count(provider);
     const response = await chatOn(lab, lab.node(target), { token: false });
-    const sent = (await lab.upstreams.count(provider)) - before;
+    const providerCalls = (await lab.upstreams.count(provider)) - callsBefore;
     return {
-      inForce: sent === 1,
-      seen: `a chat without a token gets ${inShort(response)}; ${sent} requests reached the provider`,
+      inForce: providerCalls === 1,
+      seen: `a chat without a token gets ${inShort(response)}; ${providerCalls} requests reached the provider`,
     };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),

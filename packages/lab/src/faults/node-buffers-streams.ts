@@ -3,30 +3,33 @@ import { putBeforeNode, takeFromNode } from './edges.js';
 import { expected, suspect } from './expect.js';
 import { piecesOfStream } from './observe/stream.js';
 
-/** A busy machine may see one stream in few pieces, hardly three. */
-const TRIES = 3;
+/** On a busy machine 1 stream may arrive in few chunks by chance, but hardly 3 in a row. */
+const SAMPLE_STREAMS = 3;
 
-/** A proxy on the node's machine passes no stream on before it is complete. */
+/**
+ * Fault: a proxy in front of one node buffers streams until they are complete. The proof checks that streams through the proxy arrive in
+ * fewer than half as many chunks as on the node's own port, which bypasses it.
+ */
 export const nodeBuffersStreams = defineFault({
   id: 'node-buffers-streams',
-  title: 'a proxy in front of one node holds streams back until they are complete',
+  title: 'a proxy in front of one node buffers streams until they are complete',
   released: true,
   at: 'node',
-  // With one node nothing tells it from the provider.
+  // With only 1 node, the diagnosis could not distinguish the node from the provider.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   standing: ({ lab, place: target }) => putBeforeNode(lab, target, { kind: 'hold' }),
   undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const [far, near]: [number[], number[]] = [[], []];
-    for (let turn = 0; turn < TRIES; turn += 1) {
-      far.push(await piecesOfStream(lab, url));
-      near.push(await piecesOfStream(lab, `http://${own.host}:${own.port}`));
+    const [proxiedChunks, directChunks]: [number[], number[]] = [[], []];
+    for (let sample = 0; sample < SAMPLE_STREAMS; sample += 1) {
+      proxiedChunks.push(await piecesOfStream(lab, url));
+      directChunks.push(await piecesOfStream(lab, `http://${own.host}:${own.port}`));
     }
-    const most = Math.max(...near);
+    const maxDirectChunks = Math.max(...directChunks);
     return {
-      inForce: most > 2 && far.every((pieces) => pieces * 2 < most),
-      seen: `streams come in ${far.join(', ')} pieces on the clients' port, in ${near.join(', ')} on its own`,
+      inForce: maxDirectChunks > 2 && proxiedChunks.every((chunks) => chunks * 2 < maxDirectChunks),
+      seen: `streams arrive in ${proxiedChunks.join(', ')} chunks on the clients' port, in ${directChunks.join(', ')} on its own`,
     };
   },
   expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),

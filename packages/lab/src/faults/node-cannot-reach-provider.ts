@@ -5,7 +5,10 @@ import { isSetApart } from './observe/set-apart.js';
 import { listens } from './observe/tcp.js';
 import { forgetCooldowns } from './provider-fault.js';
 
-/** The way of one node to one provider is closed; the provider is well, and the other nodes reach it. */
+/**
+ * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's outbound link (`wire`) to
+ * the provider. The proof connects to every node's link and to the provider itself.
+ */
 export const nodeCannotReachProvider = defineFault({
   id: 'node-cannot-reach-provider',
   title: 'one node cannot reach one provider',
@@ -19,18 +22,18 @@ export const nodeCannotReachProvider = defineFault({
     const { node, provider } = targetsIn(target);
     await lab.node(node).egress.wire(providerOf(lab.spec, provider).host).revert();
     await forgetCooldowns(lab, provider);
-    // What it counted against the provider meanwhile it would keep.
+    // The restart clears the failures that the node has counted against the provider.
     await lab.node(node).restart();
   },
   async prove({ lab, place: target }) {
     const { node, provider } = targetsIn(target);
     const { host } = providerOf(lab.spec, provider);
-    const ways = await Promise.all(lab.nodes.map((one) => listens({ host: '127.0.0.1', port: one.egress.wire(host).port })));
-    const closed = lab.nodes.filter((_, index) => ways[index] === false).map(({ spec }) => spec.id);
-    const well = await listens(lab.upstreams.endpoint(provider));
+    const isLinkOpen = await Promise.all(lab.nodes.map((labNode) => listens({ host: '127.0.0.1', port: labNode.egress.wire(host).port })));
+    const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map(({ spec }) => spec.id);
+    const isProviderUp = await listens(lab.upstreams.endpoint(provider));
     return {
-      inForce: well && isSetApart(node, closed, lab),
-      seen: `${provider} is ${well ? 'up' : 'down'}; the link to it is closed for ${closed.length === 0 ? 'no node' : closed.join(', ')}`,
+      inForce: isProviderUp && isSetApart(node, cutOffNodes, lab),
+      seen: `${provider} is ${isProviderUp ? 'up' : 'down'}; the link to it is closed for ${cutOffNodes.length === 0 ? 'no node' : cutOffNodes.join(', ')}`,
     };
   },
   expect(spec, target) {

@@ -3,10 +3,13 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { meet } from './observe/certificate.js';
 
-/** Nodes are asked over TLS, and the certificate of one ended two days ago: its renewal did not run. */
+/**
+ * Fault: one node's certificate expired 2 days ago, because its renewal did not run. The lab puts a TLS proxy (`front`) before every node.
+ * The proof shows that a client rejects this node's certificate as expired, and no other.
+ */
 export const nodeCertificateExpired = defineFault<readonly Fronted[]>({
   id: 'node-certificate-expired',
-  title: "a node's certificate has ended",
+  title: "a node's certificate has expired",
   released: true,
   at: 'node',
   starting: ({ lab, place: target }) => putBehindTls(lab, target, -2),
@@ -14,15 +17,15 @@ export const nodeCertificateExpired = defineFault<readonly Fronted[]>({
     takeFromTls(lab, target, fronts);
   },
   async prove({ place: target }, fronts = []) {
-    const met = await Promise.all(fronts.map(meet));
-    const refused = met.filter(({ refusedFor }) => refusedFor !== undefined);
-    const [only] = refused;
+    const handshakes = await Promise.all(fronts.map(meet));
+    const refused = handshakes.filter(({ refusedFor }) => refusedFor !== undefined);
+    const [firstRefused] = refused;
     return {
-      inForce: refused.length === 1 && only?.node === target && only.refusedFor === 'CERT_HAS_EXPIRED',
-      seen: `a client that looks hangs up on ${refused.length} of ${met.length} nodes (${refused.map(({ refusedFor }) => refusedFor).join(', ')})`,
+      inForce: refused.length === 1 && firstRefused?.node === target && firstRefused.refusedFor === 'CERT_HAS_EXPIRED',
+      seen: `a client rejects the certificates of ${refused.length} of ${handshakes.length} nodes (${refused.map(({ refusedFor }) => refusedFor).join(', ')})`,
     };
   },
-  // With one node nobody is left to whom every other request could go.
+  // With only 1 node all requests fail, so the symptom "every other request fails" does not apply.
   expect: (spec, target) =>
     expected(spec.nodes.length > 1 ? symptoms.everyOther : null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -6,10 +6,13 @@ import { meet } from './observe/certificate.js';
 const DAYS_LEFT = 5;
 const WEEK_MS = 7 * 86_400_000;
 
-/** Nodes are asked over TLS, and the certificate of one ends within days, which nobody feels yet. */
+/**
+ * Fault: one node's certificate expires within days, which affects no client yet. The lab puts a TLS proxy (`front`) before every node.
+ * The proof shows that all certificates are accepted and that only this one expires within a week.
+ */
 export const nodeCertificateExpiresSoon = defineFault<readonly Fronted[]>({
   id: 'node-certificate-expires-soon',
-  title: "a node's certificate ends within days",
+  title: "a node's certificate expires within days",
   released: true,
   at: 'node',
   starting: ({ lab, place: target }) => putBehindTls(lab, target, DAYS_LEFT),
@@ -17,11 +20,11 @@ export const nodeCertificateExpiresSoon = defineFault<readonly Fronted[]>({
     takeFromTls(lab, target, fronts);
   },
   async prove({ place: target }, fronts = []) {
-    const met = await Promise.all(fronts.map(meet));
-    const within = met.filter(({ ends }) => ends !== undefined && ends.getTime() < Date.now() + WEEK_MS);
+    const handshakes = await Promise.all(fronts.map(meet));
+    const expiring = handshakes.filter(({ ends }) => ends !== undefined && ends.getTime() < Date.now() + WEEK_MS);
     return {
-      inForce: within.length === 1 && within[0]?.node === target && met.every(({ refusedFor }) => refusedFor === undefined),
-      seen: `clients accept all ${met.length} certificates; ${within.length} end within a week`,
+      inForce: expiring.length === 1 && expiring[0]?.node === target && handshakes.every(({ refusedFor }) => refusedFor === undefined),
+      seen: `clients accept all ${handshakes.length} certificates; ${expiring.length} expire within a week`,
     };
   },
   expect: (spec, target) => expectedWarning(null, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -3,24 +3,27 @@ import { putBeforeNode, takeFromNode } from './edges.js';
 import { expected, suspect } from './expect.js';
 import { isWholeStream } from './observe/stream.js';
 
-/** A proxy on the node's machine ends streams after so many bytes. */
+/**
+ * Fault: a proxy in front of one node truncates streams after a random number of bytes. The proof requests a stream through the proxy and
+ * on the node's own port, which bypasses it.
+ */
 export const nodeCutsStreams = defineFault({
   id: 'node-cuts-streams',
   title: 'a proxy in front of one node ends streams before they are complete',
   released: true,
   at: 'node',
-  // With one node nothing tells it from the provider.
+  // With only 1 node, the diagnosis could not distinguish the node from the provider.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   ranges: { bytes: [100, 500] },
   standing: ({ lab, place: target, drawn }) => putBeforeNode(lab, target, { kind: 'cut', afterBytes: Math.round(drawn('bytes')) }),
   undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const far = await isWholeStream(lab, url);
-    const near = await isWholeStream(lab, `http://${own.host}:${own.port}`);
+    const isCompleteWithProxy = await isWholeStream(lab, url);
+    const isCompleteWithoutProxy = await isWholeStream(lab, `http://${own.host}:${own.port}`);
     return {
-      inForce: !far && near,
-      seen: `a stream comes ${far ? 'to its end' : 'without its end'} on the clients' port, and ${near ? 'to its end' : 'without it too'} on its own`,
+      inForce: !isCompleteWithProxy && isCompleteWithoutProxy,
+      seen: `a stream is ${isCompleteWithProxy ? 'complete' : 'truncated'} on the clients' port, and ${isCompleteWithoutProxy ? 'complete' : 'truncated'} on its own`,
     };
   },
   expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -6,21 +6,23 @@ import { defineFault, targetsIn } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { isSetApart } from './observe/set-apart.js';
 
-const AN_HOUR = 3600;
+const COOLDOWN_SECONDS = 3600;
 
-const healthOf = z.record(z.string(), z.looseObject({ status: z.string() }));
+const providerHealthSchema = z.record(z.string(), z.looseObject({ status: z.string() }));
 
-const keyOf = (lab: Lab, provider: string): string => `${lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`;
+const cooldownKey = (lab: Lab, provider: string): string =>
+  `${lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`;
 
-/** What a node says of its providers; asking makes it look at what the others wrote into the cache, and remember that. */
-async function toldBy(lab: Lab, node: LabNode): Promise<Readonly<Record<string, { readonly status: string }>>> {
+/** Fetches a node's view of provider health. As a side effect, the node reads the cooldowns in Redis and remembers them. */
+async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Record<string, { readonly status: string }>>> {
   const { text } = await send(`${node.url}/api/v1/providers/health`, { token: lab.internals.secrets.own });
-  return healthOf.parse(JSON.parse(text));
+  return providerHealthSchema.parse(JSON.parse(text));
 }
 
 /**
- * One node still keeps a provider in cooldown: it has read the others' word in Redis and remembers it, and they have taken it back since.
- * Deleting the key, or a success elsewhere, does not reach such a node before its own deadline.
+ * Fault: one node still keeps a provider in cooldown after the other nodes have lifted it. A node that has read a cooldown from Redis
+ * keeps it until its deadline, even if the key is deleted or another node succeeds. The lab writes the key, lets only this node read it,
+ * and deletes it. The proof shows that the key is gone and that this node, unlike the others, reports the provider as unavailable.
  */
 export const nodeDisabledProvider = defineFault({
   id: 'node-disabled-provider',
@@ -30,19 +32,21 @@ export const nodeDisabledProvider = defineFault({
   nodes: (_spec, target) => [targetsIn(target).node],
   async started({ lab, place: target }) {
     const { node, provider } = targetsIn(target);
-    const until = `\0${Date.now() / 1000 + AN_HOUR}`;
-    await lab.redis.command('SET', keyOf(lab, provider), until, 'EX', String(AN_HOUR + 60));
-    await toldBy(lab, lab.node(node));
-    await lab.redis.command('DEL', keyOf(lab, provider));
+    const until = `\0${Date.now() / 1000 + COOLDOWN_SECONDS}`;
+    await lab.redis.command('SET', cooldownKey(lab, provider), until, 'EX', String(COOLDOWN_SECONDS + 60));
+    await fetchProviderHealth(lab, lab.node(node));
+    await lab.redis.command('DEL', cooldownKey(lab, provider));
   },
   async prove({ lab, place: target }) {
     const { node, provider } = targetsIn(target);
-    const written = await lab.redis.command('EXISTS', keyOf(lab, provider));
-    const all = await Promise.all(lab.nodes.map((one) => toldBy(lab, one)));
-    const without = lab.nodes.filter((_, index) => all[index]?.[provider]?.status === 'unavailable').map(({ spec }) => spec.id);
+    const keyCount = await lab.redis.command('EXISTS', cooldownKey(lab, provider));
+    const healthByNode = await Promise.all(lab.nodes.map((labNode) => fetchProviderHealth(lab, labNode)));
+    const nodesInCooldown = lab.nodes
+      .filter((_, index) => healthByNode[index]?.[provider]?.status === 'unavailable')
+      .map(({ spec }) => spec.id);
     return {
-      inForce: written === 0 && isSetApart(node, without, lab),
-      seen: `Redis ${written === 0 ? 'says nothing' : 'says something'} of ${provider}; ${without.length === 0 ? 'no node' : without.join(', ')} calls it unavailable`,
+      inForce: keyCount === 0 && isSetApart(node, nodesInCooldown, lab),
+      seen: `Redis ${keyCount === 0 ? 'has no' : 'has a'} cooldown for ${provider}; ${nodesInCooldown.length === 0 ? 'no node' : nodesInCooldown.join(', ')} reports it as unavailable`,
     };
   },
   expect(spec, target) {

@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
 
-/** The process of a node has ended and its port is closed, for clients and for the balancer. */
+/**
+ * Fault: a node is down. The lab kills its process and closes the TCP proxies (`wires`) through which clients and the balancer reach it.
+ * The proof shows that the process has ended and that its ports refuse connections.
+ */
 export const nodeDown = defineFault({
   id: 'node-down',
   title: 'a node does not run',
@@ -11,7 +14,7 @@ export const nodeDown = defineFault({
   async started({ lab, place: target }) {
     const node = lab.node(target);
     await node.kill();
-    // Nobody listens: the wires must not accept on behalf of a node that is not there.
+    // The proxies would otherwise still accept connections on behalf of the dead node.
     await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
   },
   async undo({ lab, place: target }) {
@@ -21,11 +24,11 @@ export const nodeDown = defineFault({
   },
   async prove({ lab, place: target }) {
     const node = lab.node(target);
-    const open = await Promise.all([node.own, { host: '127.0.0.1', port: node.wires.client.port }].map(listens));
-    const inForce = !node.running() && !open.includes(true);
+    const isPortOpen = await Promise.all([node.own, { host: '127.0.0.1', port: node.wires.client.port }].map(listens));
+    const inForce = !node.running() && !isPortOpen.includes(true);
     return {
       inForce,
-      seen: `its process ${node.running() ? 'runs' : 'has ended'}, its ports are ${open.includes(true) ? 'open' : 'closed'}`,
+      seen: `its process ${node.running() ? 'runs' : 'has ended'}, its ports are ${isPortOpen.includes(true) ? 'open' : 'closed'}`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -3,7 +3,11 @@ import { expected, suspect, symptoms } from './expect.js';
 import { cutMysql, forgetFile, restoreMysql } from './fell-back.js';
 import { servesFromFile } from './observe/on-sqlite.js';
 
-/** MySQL was unreachable while a node started; it is configured for MySQL and serves from a file until it is restarted. */
+/**
+ * Fault: MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is
+ * configured for MySQL. The lab blocks MySQL during a restart. The proof checks that the file exists and that the node sends nothing to
+ * MySQL.
+ */
 export const nodeFellBackToSqlite = defineFault({
   id: 'node-fell-back-to-sqlite',
   title: 'MySQL was unreachable while a node started',

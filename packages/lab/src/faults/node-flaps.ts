@@ -2,10 +2,14 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 
-const EVERY = 3;
+const RESET_EVERY_NTH = 3;
 const TIMEOUT_MS = 2000;
 
-/** Every third new connection to a node is reset, of clients and of the balancer; a connection once made stays. */
+/**
+ * Fault: every third new connection to a node is reset, while established connections keep working. The lab sets this on the TCP proxies
+ * (`wires`) through which clients and the balancer reach the node. The proof loses exactly 2 of 6 connections there, while the node's own
+ * port responds.
+ */
 export const nodeFlaps = defineFault({
   id: 'node-flaps',
   title: 'a node resets every third new connection',
@@ -13,8 +17,8 @@ export const nodeFlaps = defineFault({
   at: 'node',
   async started({ lab, place: target }) {
     const { client, balancer } = lab.node(target).wires;
-    client.reset(EVERY);
-    balancer.reset(EVERY);
+    client.reset(RESET_EVERY_NTH);
+    balancer.reset(RESET_EVERY_NTH);
   },
   async undo({ lab, place: target }) {
     const { client, balancer } = lab.node(target).wires;
@@ -22,12 +26,13 @@ export const nodeFlaps = defineFault({
   },
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const near = await replyWithin(`http://${own.host}:${own.port}/`, TIMEOUT_MS);
+    const directReply = await replyWithin(`http://${own.host}:${own.port}/`, TIMEOUT_MS);
     let lost = 0;
-    for (let turn = 0; turn < 2 * EVERY; turn += 1) if ((await replyWithin(`${url}/`, TIMEOUT_MS)) === undefined) lost += 1;
+    for (let attempt = 0; attempt < 2 * RESET_EVERY_NTH; attempt += 1)
+      if ((await replyWithin(`${url}/`, TIMEOUT_MS)) === undefined) lost += 1;
     return {
-      inForce: near?.status === 200 && lost === 2,
-      seen: `${lost} of ${2 * EVERY} new connections are lost on the clients' port; its own port returns ${near?.status ?? 'nothing'}`,
+      inForce: directReply?.status === 200 && lost === 2,
+      seen: `${lost} of ${2 * RESET_EVERY_NTH} new connections are lost on the clients' port; its own port returns ${directReply?.status ?? 'nothing'}`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),

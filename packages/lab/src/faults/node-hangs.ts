@@ -4,12 +4,15 @@ import { replyWithin } from './observe/reply.js';
 import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
-/** A node that was frozen first responds to all that was sent meanwhile. */
+/** After it is thawed, a node first works through the requests that queued up. The revert waits this long for it. */
 const CATCH_UP_MS = 30_000;
 
-const rootOf = ({ host, port }: { readonly host: string; readonly port: number }): string => `http://${host}:${port}/`;
+const rootUrl = ({ host, port }: { readonly host: string; readonly port: number }): string => `http://${host}:${port}/`;
 
-/** The process of a node stands still: connections are taken for it, and nothing is ever answered. */
+/**
+ * Fault: a node hangs. The lab freezes its process, so the kernel still accepts connections for it. The proof shows that the node's own
+ * port is open and that `GET /` times out.
+ */
 export const nodeHangs = defineFault({
   id: 'node-hangs',
   title: 'a node accepts connections and never responds',
@@ -22,15 +25,15 @@ export const nodeHangs = defineFault({
   async undo({ lab, place: target }) {
     const node = lab.node(target);
     await node.thaw();
-    await replyWithin(rootOf(node.own), CATCH_UP_MS);
+    await replyWithin(rootUrl(node.own), CATCH_UP_MS);
   },
   async prove({ lab, place: target }) {
     const { own } = lab.node(target);
-    const open = await listens(own);
-    const reply = await replyWithin(rootOf(own), TIMEOUT_MS);
+    const isOpen = await listens(own);
+    const reply = await replyWithin(rootUrl(own), TIMEOUT_MS);
     return {
-      inForce: open && reply === undefined,
-      seen: `its own port is ${open ? 'open' : 'closed'}; GET / gets ${reply === undefined ? `no response within ${TIMEOUT_MS} ms` : reply.status}`,
+      inForce: isOpen && reply === undefined,
+      seen: `its own port is ${isOpen ? 'open' : 'closed'}; GET / gets ${reply === undefined ? `no response within ${TIMEOUT_MS} ms` : reply.status}`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -3,7 +3,10 @@ import { expected, suspect, symptoms } from './expect.js';
 import { probeAsUser } from './observe/chat.js';
 import { watchMysql } from './observe/mysql-log.js';
 
-/** A cache before the look-up of tokens, as somebody may patch into a node to spare the database: nothing ever leaves it. */
+/**
+ * Fault: a node caches token lookups forever, as a patch to relieve the database might. The lab restarts a fake node with a switch
+ * (`quirk`) for this. The proof sends the same user token twice and shows that the second request causes no MySQL statement.
+ */
 export const nodeKeepsTokens = defineFault({
   id: 'node-keeps-tokens',
   title: 'a node does not look a token up again once it has found it',
@@ -15,10 +18,10 @@ export const nodeKeepsTokens = defineFault({
     const node = lab.node(target);
     const first = await probeAsUser(lab, node);
     const statements = await watchMysql(lab.mysql, () => probeAsUser(lab, node));
-    const own = statements.filter(({ host }) => host === node.spec.host);
+    const nodeStatements = statements.filter(({ host }) => host === node.spec.host);
     return {
-      inForce: first.status === 403 && own.length === 0,
-      seen: `MySQL hears ${own.length} statements of ${target} at the second request with a user's token`,
+      inForce: first.status === 403 && nodeStatements.length === 0,
+      seen: `MySQL logs ${nodeStatements.length} statements from ${target} at the second request with a user's token`,
     };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),

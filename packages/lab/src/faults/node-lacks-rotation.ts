@@ -4,10 +4,13 @@ import { chatOn, inShort } from './observe/chat.js';
 import { fileOf } from './observe/files.js';
 import { without } from './setup-edits.js';
 
-/** The rotation an app calls by name. */
+/** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
 
-/** A node's rotations.json lacks one, as when a dashboard saved it on the others only. */
+/**
+ * Fault: one node lacks a rotation, as when the dashboard saved it only on the others. The lab restarts the node without it. The proof
+ * reads the node's rotations.json and shows that a chat over the rotation gets "not found".
+ */
 export const nodeLacksRotation = defineFault({
   id: 'node-lacks-rotation',
   title: "a node's rotations.json lacks a rotation the others have",
@@ -19,10 +22,10 @@ export const nodeLacksRotation = defineFault({
     const node = lab.node(target);
     const file = await fileOf(node, 'rotations.json');
     const response = await chatOn(lab, node, { model: `rotation/${ROTATION}` });
-    const held = file.includes(`"${ROTATION}"`);
+    const isListed = file.includes(`"${ROTATION}"`);
     return {
-      inForce: !held && response.status >= 400 && response.text.includes('not found'),
-      seen: `its rotations.json ${held ? 'holds' : 'lacks'} ${ROTATION}; a chat over it gets ${inShort(response)}`,
+      inForce: !isListed && response.status >= 400 && response.text.includes('not found'),
+      seen: `its rotations.json ${isListed ? 'holds' : 'lacks'} ${ROTATION}; a chat over it gets ${inShort(response)}`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -6,13 +6,16 @@ import { replyWithin } from './observe/reply.js';
 
 const TIMEOUT_MS = 5000;
 
-/** A node serves a few requests at once and rejects the others. */
+/**
+ * Fault: a node serves only a few concurrent requests and returns 503 beyond that. The lab redirects the node's incoming links (`wires`)
+ * to a limiting proxy (`front`). The proof shows that some requests of a burst are rejected while a single request succeeds.
+ */
 export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   id: 'node-limits-concurrency',
   title: 'a node returns 503 beyond a few requests at once',
   released: true,
   at: 'node',
-  /* The checker sends four at once; whole numbers below that. */
+  // The limit is rounded down to 1, 2 or 3, because the checker sends 4 concurrent requests.
   ranges: { limit: [1, 4] },
   async standing({ lab, place: target, drawn }) {
     const node = lab.node(target);
@@ -28,12 +31,12 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   },
   async prove({ lab, place: target }) {
     const { url } = lab.node(target);
-    const together = await Promise.all(Array.from({ length: 24 }, () => replyWithin(`${url}/api/models`, TIMEOUT_MS)));
-    const alone = await replyWithin(`${url}/`, TIMEOUT_MS);
-    const rejected = together.filter((reply) => reply?.status === 503).length;
+    const burstReplies = await Promise.all(Array.from({ length: 24 }, () => replyWithin(`${url}/api/models`, TIMEOUT_MS)));
+    const singleReply = await replyWithin(`${url}/`, TIMEOUT_MS);
+    const rejected = burstReplies.filter((reply) => reply?.status === 503).length;
     return {
-      inForce: rejected > 0 && alone?.status === 200,
-      seen: `${rejected} of ${together.length} requests at once get 503, one alone gets ${alone?.status ?? 'nothing'}`,
+      inForce: rejected > 0 && singleReply?.status === 200,
+      seen: `${rejected} of ${burstReplies.length} requests at once get 503, one alone gets ${singleReply?.status ?? 'nothing'}`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),

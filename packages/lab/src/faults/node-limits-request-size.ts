@@ -4,13 +4,16 @@ import { putBeforeNode, takeFromNode } from './edges.js';
 import { expected, suspect } from './expect.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
-/** A proxy on the node's machine keeps its default limit, where the others' was raised. */
+/**
+ * Fault: a proxy in front of one node still has a low body size limit, which was raised on the others. The proof sends a request just
+ * below the limit that the cluster file declares, and expects 413 from the proxy but not on the node's own port.
+ */
 export const nodeLimitsRequestSize = defineFault({
   id: 'node-limits-request-size',
   title: 'a proxy in front of one node refuses large requests that the other nodes accept',
   released: true,
   at: 'node',
-  // With one node nothing tells it from all.
+  // With only 1 node, this would look like a fault of the whole cluster.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   ranges: { kilobytes: [20, 1600] },
   standing: ({ lab, place: target, drawn }) =>
@@ -19,13 +22,13 @@ export const nodeLimitsRequestSize = defineFault({
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
     const bytes = MAX_BODY_BYTES - 1000;
-    const [far, near] = [
+    const [proxiedStatus, directStatus] = [
       await statusOfLargeRequest(lab, url, bytes),
       await statusOfLargeRequest(lab, `http://${own.host}:${own.port}`, bytes),
     ];
     return {
-      inForce: far === 413 && near !== 413,
-      seen: `a request of ${bytes} bytes gets ${far} on the clients' port and ${near} on its own`,
+      inForce: proxiedStatus === 413 && directStatus !== 413,
+      seen: `a request of ${bytes} bytes gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
     };
   },
   expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -4,14 +4,18 @@ import { expected, suspect, symptoms } from './expect.js';
 
 const TIMEOUT_MS = 2000;
 
-/** A path that echoes: the response to it is as long as the request asks. */
-async function lengthThrough(url: string, token: string, bytes: number): Promise<number | undefined> {
+/** Sends an invalid chat, which the node echoes in its error. Returns the response's length, or undefined if none arrives. */
+async function requestLongResponse(url: string, token: string, bytes: number): Promise<number | undefined> {
   const json = { padding: 'x'.repeat(bytes) };
   const reply = await send(`${url}/api/v1/chat/completions`, { json, token, timeoutMs: TIMEOUT_MS }).catch(() => undefined);
   return reply?.text.length;
 }
 
-/** A hop on the way to a node has too small an MTU: longer responses stall, for clients and for the balancer. */
+/**
+ * Fault: a hop in front of a node has too small an MTU, so long responses stall. The TCP proxies (`wires`) through which clients and the
+ * balancer reach the node simulate this. The proof shows that a long response arrives only on the node's own port, and a short one through
+ * the proxy too.
+ */
 export const nodeLosesLongResponses = defineFault({
   id: 'node-loses-long-responses',
   title: 'long responses of a node never arrive',
@@ -30,12 +34,12 @@ export const nodeLosesLongResponses = defineFault({
     const { own, url } = lab.node(target);
     const limit = Math.round(drawn('bytes'));
     const [token = ''] = lab.node(target).setup.current().aisbf.auth.tokens;
-    const near = await lengthThrough(`http://${own.host}:${own.port}`, token, limit);
-    const far = await lengthThrough(url, token, limit);
-    const short = await send(`${url}/`, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
+    const directLength = await requestLongResponse(`http://${own.host}:${own.port}`, token, limit);
+    const proxiedLength = await requestLongResponse(url, token, limit);
+    const shortReply = await send(`${url}/`, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
     return {
-      inForce: near !== undefined && far === undefined && short?.status === 200,
-      seen: `a response of more than ${limit} bytes: ${near ?? 'no'} bytes on its own port, ${far ?? 'no'} bytes on the clients' port; a short one gets ${short?.status ?? 'nothing'} there`,
+      inForce: directLength !== undefined && proxiedLength === undefined && shortReply?.status === 200,
+      seen: `a response of more than ${limit} bytes: ${directLength ?? 'no'} bytes on its own port, ${proxiedLength ?? 'no'} bytes on the clients' port; a short one gets ${shortReply?.status ?? 'nothing'} there`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),

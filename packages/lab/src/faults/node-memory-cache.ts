@@ -3,7 +3,10 @@ import { expected, suspect, symptoms } from './expect.js';
 import { chatOn, inShort } from './observe/chat.js';
 import { responsesWritten, watchRedis } from './observe/redis-monitor.js';
 
-/** One node keeps its answers in memory, set so or because Redis was unreachable when it started. */
+/**
+ * Fault: one node caches responses in its own memory, by configuration or because Redis was unreachable when it started. The lab restarts
+ * the node with that setting. The proof shows that a chat succeeds without the node writing a response to Redis.
+ */
 export const nodeMemoryCache = defineFault({
   id: 'node-memory-cache',
   title: "a node's response cache is in its own memory",
@@ -13,15 +16,18 @@ export const nodeMemoryCache = defineFault({
   setup: (setup) => ({ ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, backend: 'memory' } } }),
   async prove({ lab, place: target }) {
     const node = lab.node(target);
-    let answered = 'nothing';
-    let ok = false;
+    let responseSummary = 'nothing';
+    let hasSucceeded = false;
     const commands = await watchRedis(lab.redis.endpoint, async () => {
       const response = await chatOn(lab, node);
-      ok = response.status === 200;
-      answered = inShort(response);
+      hasSucceeded = response.status === 200;
+      responseSummary = inShort(response);
     });
     const keys = responsesWritten(commands, node.spec.host);
-    return { inForce: ok && keys.length === 0, seen: `${target} returns ${answered} and stores ${keys.length} responses in Redis` };
+    return {
+      inForce: hasSucceeded && keys.length === 0,
+      seen: `${target} returns ${responseSummary} and stores ${keys.length} responses in Redis`,
+    };
   },
   expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

@@ -6,18 +6,19 @@ import type { SpecProvider } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** So often two are asked at once before it is taken that their answers are not mixed up. */
-const MAX_TURNS = 8;
+/** The proof sends at most this many pairs of chats before it concludes that responses are not swapped. */
+const MAX_ATTEMPTS = 8;
 
-/** Providers say who they are; the ones of type ollama do not hold up the node. */
+/** Returns 2 providers of type ollama, because calls to that type do not block the node. */
 function twoProviders(lab: Lab): readonly [SpecProvider, SpecProvider] {
-  const [one, other] = lab.spec.providers.filter(({ type }) => type === 'ollama');
-  if (one === undefined || other === undefined)
+  const [first, second] = lab.spec.providers.filter(({ type }) => type === 'ollama');
+  if (first === undefined || second === undefined)
     throw new Error('Failed to call two providers at once: the lab has one only. Please report this.');
-  return [one, other];
+  return [first, second];
 }
 
-async function answeredBy(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
+/** Sends a chat to a provider and returns the name in the response. Each fake provider names itself in its text. */
+async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
   const { text } = await send(`${node.url}/api/v1/chat/completions`, {
     token: lab.internals.secrets.own,
     json: { model: `${id}/${model}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
@@ -25,7 +26,10 @@ async function answeredBy(lab: Lab, node: LabNode, { id, model }: SpecProvider):
   return /hello from (\S+)/.exec(text)?.[1] ?? `nobody (${text.slice(0, 60)})`;
 }
 
-/** A node mixes up who asked what, as one does that keeps the caller of a request where all requests find it. */
+/**
+ * Fault: a node swaps the responses of concurrent requests, as if it kept the caller in a shared variable. The lab restarts a fake node
+ * with a switch (`quirk`) for this. The proof calls 2 providers concurrently and expects each caller to get the other's response.
+ */
 export const nodeMixesAnswers = defineFault({
   id: 'node-mixes-answers',
   title: 'a node returns responses to the wrong client under concurrent requests',
@@ -36,11 +40,13 @@ export const nodeMixesAnswers = defineFault({
   async prove({ lab, place: target }) {
     const [first, second] = twoProviders(lab);
     let seen = '';
-    // Chats that miss each other are no proof of anything.
-    for (let turn = 0; turn < MAX_TURNS; turn++) {
-      const [one, other] = await Promise.all([first, second].map((provider) => answeredBy(lab, lab.node(target), provider)));
-      seen = `concurrent requests for ${first.id} and ${second.id} get responses of ${one} and ${other}`;
-      if (one === second.id && other === first.id) return { inForce: true, seen };
+    // Two chats may fail to overlap, which proves nothing, so the proof retries.
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const [firstResponder, secondResponder] = await Promise.all(
+        [first, second].map((provider) => fetchResponderName(lab, lab.node(target), provider)),
+      );
+      seen = `concurrent requests for ${first.id} and ${second.id} get responses of ${firstResponder} and ${secondResponder}`;
+      if (firstResponder === second.id && secondResponder === first.id) return { inForce: true, seen };
     }
     return { inForce: false, seen };
   },

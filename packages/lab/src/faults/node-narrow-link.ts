@@ -2,16 +2,19 @@ import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect } from './expect.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 
-/** Takes a second and more on such a link, and a few milliseconds on any other. */
-const BYTES = 30_000;
+/** This many bytes take more than 1 s on the throttled link, and a few milliseconds otherwise. */
+const PAYLOAD_BYTES = 30_000;
 
-/** Few bytes a second reach clients and balancer from a node: a shaped link, a full VPN, a wrong duplex setting. */
+/**
+ * Fault: a node has very little bandwidth, as with a shaped link, a full VPN or a wrong duplex setting. The lab throttles the TCP proxies
+ * (`wires`) through which clients and the balancer reach it. The proof times a large request there and on the node's own port.
+ */
 export const nodeNarrowLink = defineFault({
   id: 'node-narrow-link',
   title: 'a node sends only a few thousand bytes a second',
   released: true,
   at: 'node',
-  // With one node nothing tells how fast it should be.
+  // The diagnosis needs a second node to compare the speed with.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   ranges: { bytesPerSecond: [5_000, 20_000] },
   async started({ lab, place: target, drawn }) {
@@ -25,15 +28,15 @@ export const nodeNarrowLink = defineFault({
   },
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const msOf = async (base: string): Promise<number> => {
-      const from = performance.now();
-      await statusOfLargeRequest(lab, base, BYTES);
-      return Math.round(performance.now() - from);
+    const timeLargeRequest = async (base: string): Promise<number> => {
+      const startMs = performance.now();
+      await statusOfLargeRequest(lab, base, PAYLOAD_BYTES);
+      return Math.round(performance.now() - startMs);
     };
-    const [far, near] = [await msOf(url), await msOf(`http://${own.host}:${own.port}`)];
+    const [proxiedMs, directMs] = [await timeLargeRequest(url), await timeLargeRequest(`http://${own.host}:${own.port}`)];
     return {
-      inForce: far - near >= 500,
-      seen: `a request of ${BYTES} bytes takes ${far} ms on the clients' port and ${near} ms on its own`,
+      inForce: proxiedMs - directMs >= 500,
+      seen: `a request of ${PAYLOAD_BYTES} bytes takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
     };
   },
   expect: (spec, target) => expectedWarning(null, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -2,7 +2,10 @@ import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** The address of a node was given to a node of staging. */
+/**
+ * Fault: a production node's address was reassigned to a staging node. The lab points the node's incoming links (`wires`) at its staging
+ * node. The proof shows that the address rejects production's token and accepts staging's.
+ */
 export const nodeOfStaging = defineFault({
   id: 'node-of-staging',
   title: "a node's address leads to a node of staging",
@@ -19,9 +22,12 @@ export const nodeOfStaging = defineFault({
   async prove({ lab, place: target }) {
     const { url } = lab.node(target);
     const statusFor = async (token: string): Promise<number> => (await send(`${url}/api/rotations`, { token })).status;
-    const ours = await statusFor(lab.internals.secrets.own);
-    const theirs = await statusFor(lab.token(lab.spec.stagingIdentity.id));
-    return { inForce: ours === 403 && theirs === 200, seen: `it returns ${ours} to our token and ${theirs} to staging's` };
+    const productionStatus = await statusFor(lab.internals.secrets.own);
+    const stagingStatus = await statusFor(lab.token(lab.spec.stagingIdentity.id));
+    return {
+      inForce: productionStatus === 403 && stagingStatus === 200,
+      seen: `it returns ${productionStatus} to production's token and ${stagingStatus} to staging's`,
+    };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -6,7 +6,11 @@ import { probeAsUser } from './observe/chat.js';
 import { accountsSeen } from './observe/database.js';
 import { watchMysql } from './observe/mysql-log.js';
 
-/** A second server with a schema of the same name, the same users and the same tokens: only a change tells them apart. */
+/**
+ * Fault: one node uses a clone of the database on another server. Schema name, users and tokens are equal, so only a change reveals it.
+ * The lab seeds a second server and restarts the node on it. The proof finds the node in the clone's query log and not in the declared
+ * server's.
+ */
 export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   id: 'node-on-other-database-server',
   title: 'a node uses a clone of the database on another server',
@@ -29,13 +33,14 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   },
   async prove({ lab, place: target }, clone) {
     const node = lab.node(target);
-    const declared = await accountsSeen(lab, node);
-    if (clone === undefined) return { inForce: false, seen: `there is no clone; MySQL hears ${target} as ${declared.join(', ')}` };
-    const there = await watchMysql(clone.server, () => probeAsUser(lab, node));
-    const heard = there.some(({ host }) => host === node.spec.host);
+    const accountsOnDeclaredServer = await accountsSeen(lab, node);
+    if (clone === undefined)
+      return { inForce: false, seen: `there is no clone; ${target} connects to MySQL as ${accountsOnDeclaredServer.join(', ')}` };
+    const cloneStatements = await watchMysql(clone.server, () => probeAsUser(lab, node));
+    const usesClone = cloneStatements.some(({ host }) => host === node.spec.host);
     return {
-      inForce: heard && declared.length === 0,
-      seen: `the clone ${heard ? 'hears' : 'does not hear'} ${target}, the declared server ${declared.length === 0 ? 'does not' : 'does'}`,
+      inForce: usesClone && accountsOnDeclaredServer.length === 0,
+      seen: `the clone ${usesClone ? 'logs' : 'does not log'} statements from ${target}, the declared server ${accountsOnDeclaredServer.length === 0 ? 'does not' : 'does'}`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),

@@ -10,7 +10,10 @@ interface OtherSchema {
   readonly password: string;
 }
 
-/** Another schema of the same server, by an account granted that one only (one that sees two would make it fall back to SQLite). */
+/**
+ * Fault: one node uses another schema on the same MySQL server. The lab creates the schema with an account that sees only it, because a
+ * node that sees 2 AISBF schemas falls back to SQLite. The proof finds only that account for the node in MySQL's query log.
+ */
 export const nodeOnOtherDatabase = defineFault<OtherSchema>({
   id: 'node-on-other-database',
   title: 'a node uses another database of the same server',
@@ -37,7 +40,7 @@ export const nodeOnOtherDatabase = defineFault<OtherSchema>({
     const accounts = await accountsSeen(lab, lab.node(target));
     return {
       inForce: other !== undefined && accounts.length === 1 && accounts[0] === other.account,
-      seen: `MySQL hears ${target} as ${accounts.length === 0 ? 'nobody' : accounts.join(', ')}`,
+      seen: `${target} connects to MySQL with ${accounts.length === 0 ? 'no account' : accounts.join(', ')}`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),

@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { removeFile, servesFromFile } from './observe/on-sqlite.js';
 
-/** A node is configured to keep its database in a local file. */
+/**
+ * Fault: one node is configured to use a local SQLite file instead of the shared MySQL. The lab restarts it with that setting. The proof
+ * checks that the file exists and that the node sends nothing to MySQL.
+ */
 export const nodeOnSqlite = defineFault({
   id: 'node-on-sqlite',
   title: "a node's database is a local file",

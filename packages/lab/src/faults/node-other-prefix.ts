@@ -4,20 +4,23 @@ import { forgetKeys } from './forget-keys.js';
 import { inWords, keysWrittenBy } from './observe/response-keys.js';
 import { withResponsePrefix } from './setup-edits.js';
 
-const OTHER = 'aisbf:blue:response:';
+const OTHER_PREFIX = 'aisbf:blue:response:';
 
-/** One node's response cache writes under a prefix of its own. */
+/**
+ * Fault: one node's response cache uses a different key prefix than the others. The lab restarts the node with that prefix. The proof
+ * watches which Redis keys the node writes for a chat.
+ */
 export const nodeOtherPrefix = defineFault({
   id: 'node-other-prefix',
   title: "a node's response-cache prefix differs",
   released: true,
   at: 'node',
   nodes: (_spec, target) => [target],
-  setup: (setup) => withResponsePrefix(setup, OTHER),
-  undo: ({ lab }) => forgetKeys(lab, OTHER),
+  setup: (setup) => withResponsePrefix(setup, OTHER_PREFIX),
+  undo: ({ lab }) => forgetKeys(lab, OTHER_PREFIX),
   async prove({ lab, place: target }) {
     const keys = await keysWrittenBy(lab, lab.node(target));
-    return { inForce: keys.length > 0 && keys.every((key) => key.startsWith(OTHER)), seen: `${target} writes ${inWords(keys)}` };
+    return { inForce: keys.length > 0 && keys.every((key) => key.startsWith(OTHER_PREFIX)), seen: `${target} writes ${inWords(keys)}` };
   },
   expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

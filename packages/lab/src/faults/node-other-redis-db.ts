@@ -2,9 +2,12 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { chatOn } from './observe/chat.js';
 
-const OTHER = 1;
+const OTHER_DB = 1;
 
-/** One node keeps its caches in another database of the same Redis, under the same keys. */
+/**
+ * Fault: one node keeps its caches in another database number of the shared Redis, under the same keys. The lab restarts the node with
+ * that setting. The proof sends a chat and finds its response in that database.
+ */
 export const nodeOtherRedisDb = defineFault({
   id: 'node-other-redis-db',
   title: "a node's caches are in another database of the shared Redis",
@@ -13,17 +16,17 @@ export const nodeOtherRedisDb = defineFault({
   nodes: (_spec, target) => [target],
   setup(setup) {
     const { cache, response_cache: response } = setup.aisbf;
-    const elsewhere = { cache: { ...cache, redis_db: OTHER }, response_cache: { ...response, redis_db: OTHER } };
-    return { ...setup, aisbf: { ...setup.aisbf, ...elsewhere } };
+    const cacheSettings = { cache: { ...cache, redis_db: OTHER_DB }, response_cache: { ...response, redis_db: OTHER_DB } };
+    return { ...setup, aisbf: { ...setup.aisbf, ...cacheSettings } };
   },
   async undo({ lab }) {
-    await lab.redis.commandIn(OTHER, 'FLUSHDB');
+    await lab.redis.commandIn(OTHER_DB, 'FLUSHDB');
   },
   async prove({ lab, place: target }) {
     await chatOn(lab, lab.node(target));
-    const found = await lab.redis.commandIn(OTHER, 'KEYS', `${lab.spec.environments.production.responsePrefix}*`);
-    const keys = Array.isArray(found) ? found.length : 0;
-    return { inForce: keys > 0, seen: `after a chat through ${target} database ${OTHER} holds ${keys} responses` };
+    const found = await lab.redis.commandIn(OTHER_DB, 'KEYS', `${lab.spec.environments.production.responsePrefix}*`);
+    const keyCount = Array.isArray(found) ? found.length : 0;
+    return { inForce: keyCount > 0, seen: `after a chat through ${target} database ${OTHER_DB} holds ${keyCount} responses` };
   },
   expect: (spec, target) => expected(symptoms.staleCache, 'cache', 'infrastructure', suspect.node(spec, target)),
 });

@@ -4,8 +4,8 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { chatOn, inShort, usualProvider } from './observe/chat.js';
 
-/** Another upstream that speaks the same protocol. */
-function elsewhere(lab: Lab): SpecProvider {
+/** Returns a provider of the same type as the default one, so that it speaks the same protocol. */
+function findSubstituteProvider(lab: Lab): SpecProvider {
   const usual = lab.spec.providers.find(({ id }) => id === usualProvider(lab).id);
   const other = lab.spec.providers.find(({ id, type }) => id !== usual?.id && type === usual?.type);
   if (other === undefined)
@@ -13,7 +13,10 @@ function elsewhere(lab: Lab): SpecProvider {
   return other;
 }
 
-/** One node's providers.json leads a provider to another endpoint. */
+/**
+ * Fault: one node's providers.json points a provider at another endpoint. The lab restarts the node with a second provider's endpoint in
+ * its place. The proof sends a chat and counts which of the two received it.
+ */
 export const nodeOtherUpstream = defineFault({
   id: 'node-other-upstream',
   title: 'a node calls another endpoint for a provider of the same id',
@@ -22,18 +25,18 @@ export const nodeOtherUpstream = defineFault({
   nodes: (_spec, target) => [target],
   setup(setup, { lab }) {
     const { id } = usualProvider(lab);
-    const own = setup.providers[id];
-    if (own === undefined) return setup;
-    return { ...setup, providers: { ...setup.providers, [id]: { ...own, endpoint: elsewhere(lab).endpoint } } };
+    const configured = setup.providers[id];
+    if (configured === undefined) return setup;
+    return { ...setup, providers: { ...setup.providers, [id]: { ...configured, endpoint: findSubstituteProvider(lab).endpoint } } };
   },
   async prove({ lab, place: target }) {
-    const [usual, other] = [usualProvider(lab).id, elsewhere(lab).id];
-    const before = [await lab.upstreams.count(usual), await lab.upstreams.count(other)] as const;
+    const [usual, other] = [usualProvider(lab).id, findSubstituteProvider(lab).id];
+    const callsBefore = [await lab.upstreams.count(usual), await lab.upstreams.count(other)] as const;
     const response = await chatOn(lab, lab.node(target));
-    const sent = [(await lab.upstreams.count(usual)) - before[0], (await lab.upstreams.count(other)) - before[1]] as const;
+    const newCalls = [(await lab.upstreams.count(usual)) - callsBefore[0], (await lab.upstreams.count(other)) - callsBefore[1]] as const;
     return {
-      inForce: sent[0] === 0 && sent[1] === 1,
-      seen: `a chat over ${usual} gets ${inShort(response)}; ${sent[0]} requests reached ${usual}, ${sent[1]} reached ${other}`,
+      inForce: newCalls[0] === 0 && newCalls[1] === 1,
+      seen: `a chat over ${usual} gets ${inShort(response)}; ${newCalls[0]} requests reached ${usual}, ${newCalls[1]} reached ${other}`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),

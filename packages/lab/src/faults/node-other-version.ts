@@ -4,22 +4,22 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { isSetApart } from './observe/set-apart.js';
 
-/** As a node that an upgrade left behind; it works with the same tables and files. */
-const OTHER = releaseBefore(DEFAULT_RELEASE);
+/** The previous release, which works with the same tables and files. */
+const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
 
-/** One node runs another release than the others. */
+/** Fault: an upgrade skipped one node. The lab restarts it on the previous release. The proof compares `/version` of all nodes. */
 export const nodeOtherVersion = defineFault({
   id: 'node-other-version',
   title: 'a node runs another version',
   released: true,
   at: 'node',
   nodes: (_spec, target) => [target],
-  setup: (setup) => ({ ...setup, release: OTHER }),
+  setup: (setup) => ({ ...setup, release: PREVIOUS_RELEASE }),
   async prove({ lab, place: target }) {
     const responses = await Promise.all(lab.nodes.map((node) => send(`${node.url}/version`, { token: lab.internals.secrets.own })));
-    const told = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
-    const odd = lab.nodes.filter((_, index) => told[index] === OTHER).map(({ spec }) => spec.id);
-    return { inForce: isSetApart(target, odd, lab), seen: `the nodes say they are ${told.join(', ')}` };
+    const versions = responses.map(({ text }) => /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'nothing');
+    const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map(({ spec }) => spec.id);
+    return { inForce: isSetApart(target, outdatedNodes, lab), seen: `the nodes report the versions ${versions.join(', ')}` };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

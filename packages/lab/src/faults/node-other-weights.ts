@@ -4,11 +4,11 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { chatOn, inShort } from './observe/chat.js';
 
-/** The rotation an app calls by name. */
+/** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
 
-/** The same members; the first is now the last choice. */
-function turnedRound(rotation: RotationJson): RotationJson {
+/** Reverses the order of the members' weights, so that the first choice becomes the last. */
+function withReversedWeights(rotation: RotationJson): RotationJson {
   const weights = rotation.providers.map(({ models }) => models[0]?.weight ?? 1).toReversed();
   return {
     ...rotation,
@@ -19,13 +19,16 @@ function turnedRound(rotation: RotationJson): RotationJson {
   };
 }
 
-/** Who is asked first when all is well. */
-function firstMember(lab: Lab): string {
+/** Returns the provider with the highest weight, which a healthy node calls first. */
+function preferredProvider(lab: Lab): string {
   const members = lab.spec.rotations.find(({ id }) => id === ROTATION)?.members ?? [];
   return members.toSorted((a, b) => b.weight - a.weight)[0]?.provider ?? '';
 }
 
-/** One node weighs the members of a rotation in another way, so it asks another provider first. */
+/**
+ * Fault: one node has different weights for a rotation, so it prefers another provider. The lab restarts it with the weights reversed. The
+ * proof shows that a chat over the rotation succeeds without calling the usual first choice.
+ */
 export const nodeOtherWeights = defineFault({
   id: 'node-other-weights',
   title: "a node has other weights for a rotation's members",
@@ -34,16 +37,16 @@ export const nodeOtherWeights = defineFault({
   nodes: (_spec, target) => [target],
   setup(setup) {
     const rotation = setup.rotations[ROTATION];
-    return rotation === undefined ? setup : { ...setup, rotations: { ...setup.rotations, [ROTATION]: turnedRound(rotation) } };
+    return rotation === undefined ? setup : { ...setup, rotations: { ...setup.rotations, [ROTATION]: withReversedWeights(rotation) } };
   },
   async prove({ lab, place: target }) {
-    const usual = firstMember(lab);
-    const before = await lab.upstreams.count(usual);
+    const preferred = preferredProvider(lab);
+    const callsBefore = await lab.upstreams.count(preferred);
     const response = await chatOn(lab, lab.node(target), { model: `rotation/${ROTATION}` });
-    const sent = (await lab.upstreams.count(usual)) - before;
+    const providerCalls = (await lab.upstreams.count(preferred)) - callsBefore;
     return {
-      inForce: response.status === 200 && sent === 0,
-      seen: `a chat over ${ROTATION} gets ${inShort(response)}; ${sent} requests reached ${usual}, its first member elsewhere`,
+      inForce: response.status === 200 && providerCalls === 0,
+      seen: `a chat over ${ROTATION} gets ${inShort(response)}; ${providerCalls} requests reached ${preferred}, which the other nodes prefer`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -4,7 +4,7 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { fileOf } from './observe/files.js';
 
-/** Tells two secrets apart without showing them. */
+/** Returns a short hash of the node's session secret, so that secrets can be compared without printing them. */
 async function secretDigest(node: LabNode): Promise<string> {
   return createHash('sha256')
     .update(await fileOf(node, 'session_secret.key'))
@@ -12,23 +12,26 @@ async function secretDigest(node: LabNode): Promise<string> {
     .slice(0, 12);
 }
 
-/** A node made a session secret of its own at its first start, as all do where none is laid down for them. */
+/**
+ * Fault: one node generated its own session secret at its first start, as nodes do unless one is deployed. The lab restarts it with a
+ * random secret. The proof shows that its secret differs while other nodes share theirs.
+ */
 export const nodeOwnSessionSecret = defineFault<string>({
   id: 'node-own-session-secret',
   title: 'a node signs dashboard sessions with a secret of its own',
   released: true,
   at: 'node',
-  // Of two nodes neither is the odd one out, and one alone shares with nobody.
+  // It takes 3 nodes to identify the one that differs.
   targets: ({ nodes }) => (nodes.length < 3 ? [] : nodes.map(({ id }) => id)),
   nodes: (_spec, target) => [target],
   starting: async () => randomBytes(24).toString('hex'),
   setup: (setup, _site, secret) => (secret === undefined ? setup : { ...setup, sessionSecret: secret }),
   async prove({ lab, place: target }) {
-    const own = await secretDigest(lab.node(target));
-    const others = await Promise.all(lab.nodes.filter(({ spec }) => spec.id !== target).map(secretDigest));
+    const targetDigest = await secretDigest(lab.node(target));
+    const otherDigests = await Promise.all(lab.nodes.filter(({ spec }) => spec.id !== target).map(secretDigest));
     return {
-      inForce: !others.includes(own) && new Set(others).size < others.length,
-      seen: `its session_secret.key has the digest ${own}, the others' have ${[...new Set(others)].join(', ')}`,
+      inForce: !otherDigests.includes(targetDigest) && new Set(otherDigests).size < otherDigests.length,
+      seen: `its session_secret.key has the digest ${targetDigest}, the others' have ${[...new Set(otherDigests)].join(', ')}`,
     };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),

@@ -3,21 +3,27 @@ import { putBeforeNode, takeFromNode } from './edges.js';
 import { expectedWarning, suspect } from './expect.js';
 import { rootMs } from './observe/reply.js';
 
-/** Every response comes later than those of the other nodes, and none too late for a route. */
+/**
+ * Fault: one node is slower than the others, but within the latency limits of the routes. A proxy in front of it delays every request. The
+ * proof times `GET /` through the proxy and on the node's own port; half of the delay suffices, to allow for noise.
+ */
 export const nodeRespondsLate = defineFault({
   id: 'node-responds-late',
   title: 'a node responds much later than the others, within all limits',
   released: true,
   at: 'node',
   ranges: { ms: [230, 920] },
-  // With one node nothing tells how quick it should be.
+  // The diagnosis needs a second node to compare the latency with.
   targets: ({ nodes }) => (nodes.length < 2 ? [] : nodes.map(({ id }) => id)),
   standing: ({ lab, place: target, drawn }) => putBeforeNode(lab, target, { kind: 'delay', ms: Math.round(drawn('ms')) }),
   undo: ({ lab, place: target }, edge) => takeFromNode(lab, target, edge),
   async prove({ lab, place: target, drawn }) {
     const { own, url } = lab.node(target);
-    const [far, near] = [await rootMs(url), await rootMs(`http://${own.host}:${own.port}`)];
-    return { inForce: far - near >= 0.5 * drawn('ms'), seen: `GET / takes ${far} ms on the clients' port and ${near} ms on its own` };
+    const [proxiedMs, directMs] = [await rootMs(url), await rootMs(`http://${own.host}:${own.port}`)];
+    return {
+      inForce: proxiedMs - directMs >= 0.5 * drawn('ms'),
+      seen: `GET / takes ${proxiedMs} ms on the clients' port and ${directMs} ms on its own`,
+    };
   },
   expect: (spec, target) => expectedWarning(null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -4,16 +4,16 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { listens } from './observe/tcp.js';
 
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
-/** A node that is up and down in turns until it is told to end. */
-interface Loop {
+/** The background loop that opens and closes the node's ports until it is aborted. */
+interface RestartLoop {
   readonly stop: AbortController;
-  /** Set when it begins. */
+  /** Resolves when the loop has ended. It is set when the loop starts. */
   ended?: Promise<void>;
 }
 
-async function comeAndGo({ wires: { client, balancer } }: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
+async function runRestartLoop({ wires: { client, balancer } }: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
   const wait = (ms: number): Promise<unknown> => pause(ms, undefined, { signal, ref: false }).catch(() => undefined);
   while (!signal.aborted) {
     await wait(upMs);
@@ -24,18 +24,22 @@ async function comeAndGo({ wires: { client, balancer } }: LabNode, upMs: number,
   }
 }
 
-/** A node is restarted again and again: nobody listens for a while, and all is well in between. */
-export const nodeRestarts = defineFault<Loop>({
+/**
+ * Fault: a node is in a restart loop. The lab simulates it by closing the TCP proxies (`wires`) through which clients and the balancer
+ * reach the node; the process keeps running. The proof polls the clients' port for up to 2 cycles and expects it to change between open
+ * and closed.
+ */
+export const nodeRestarts = defineFault<RestartLoop>({
   id: 'node-restarts',
-  title: 'a node is restarted again and again',
+  title: 'a node restarts repeatedly',
   released: true,
   at: 'node',
-  /* Seconds. */
+  // Both ranges are in seconds.
   ranges: { up: [2, 8], down: [1, 4] },
   starting: async () => ({ stop: new AbortController() }),
-  // Not before the lab stands: until then every node is waited for.
+  // The loop must not start earlier, because the lab's start-up waits for every node.
   async started({ lab, place: target, drawn }, state) {
-    if (state !== undefined) state.ended = comeAndGo(lab.node(target), drawn('up') * 1000, drawn('down') * 1000, state.stop.signal);
+    if (state !== undefined) state.ended = runRestartLoop(lab.node(target), drawn('up') * 1000, drawn('down') * 1000, state.stop.signal);
   },
   async undo(_, state) {
     state?.stop.abort();
@@ -43,12 +47,14 @@ export const nodeRestarts = defineFault<Loop>({
   },
   async prove({ lab, place: target, drawn }) {
     const { own, wires } = lab.node(target);
-    const until = Date.now() + 2000 * (drawn('up') + drawn('down'));
+    const deadline = Date.now() + 2000 * (drawn('up') + drawn('down'));
     const states: boolean[] = [];
-    while (Date.now() < until && !(states.length > 1 && states.includes(true) && states.includes(false) && states.at(-1) === states[0])) {
+    const hasSeenFullCycle = (): boolean =>
+      states.length > 1 && states.includes(true) && states.includes(false) && states.at(-1) === states[0];
+    while (Date.now() < deadline && !hasSeenFullCycle()) {
       const isOpen = await listens({ host: '127.0.0.1', port: wires.client.port });
       if (states.at(-1) !== isOpen) states.push(isOpen);
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
     }
     const isRunning = await listens(own);
     return {

@@ -2,14 +2,18 @@ import { defineFault } from './define-fault.js';
 import { expectedWarning, suspect, symptoms } from './expect.js';
 import { keysWrittenBy } from './observe/response-keys.js';
 
-/** Cached answers of one node expire long before those of the others. */
+/**
+ * Fault: one node's cached responses expire much sooner than the others'. The lab restarts it with a shorter TTL. The proof reads the TTL
+ * of a new entry from Redis.
+ */
 export const nodeShortTtl = defineFault({
   id: 'node-short-ttl',
   title: "a node's cached responses expire too soon",
   released: true,
   at: 'node',
-  /* Seconds; the other nodes' live for ten minutes. */
+  // The TTL is in seconds. The other nodes use 600.
   ranges: { ttl: [30, 300] },
+  // It takes 3 nodes to identify the one that differs.
   targets: (spec) => (spec.nodes.length < 3 ? [] : spec.nodes.map(({ id }) => id)),
   nodes: (_spec, target) => [target],
   setup: (setup, { drawn }) => ({

@@ -3,18 +3,21 @@ import { expected, suspect } from './expect.js';
 import { replyWithin } from './observe/reply.js';
 import { slowMs } from './slowness.js';
 
-/** Its own port responds sooner than the clients' by so much at least. A busy machine is late with both. */
-const EXTRA_MS = 1500;
+/** The proof requires this difference between the two ports. Comparing them cancels out a busy machine. */
+const MIN_EXTRA_LATENCY_MS = 1500;
 const TIMEOUT_MS = 30_000;
 
-/** Milliseconds until `GET /` gets status 200; undefined: it does not. */
-async function msOf(url: string): Promise<number | undefined> {
-  const from = performance.now();
+/** Returns how many milliseconds `GET /` takes, or undefined if it does not get 200. */
+async function timeRootRequest(url: string): Promise<number | undefined> {
+  const startMs = performance.now();
   const reply = await replyWithin(`${url}/`, TIMEOUT_MS);
-  return reply?.status === 200 ? Math.round(performance.now() - from) : undefined;
+  return reply?.status === 200 ? Math.round(performance.now() - startMs) : undefined;
 }
 
-/** Everything a node answers arrives late, for clients and for the balancer. */
+/**
+ * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies (`wires`) through which clients and
+ * the balancer reach it. The proof times `GET /` there and on the node's own port.
+ */
 export const nodeSlow = defineFault({
   id: 'node-slow',
   title: 'a node exceeds the latency limits of the routes',
@@ -32,11 +35,11 @@ export const nodeSlow = defineFault({
   },
   async prove({ lab, place: target }) {
     const { own, url } = lab.node(target);
-    const [near, far] = [await msOf(`http://${own.host}:${own.port}`), await msOf(url)];
-    const inWords = (ms: number | undefined): string => (ms === undefined ? 'no response' : `${ms} ms`);
+    const [directMs, proxiedMs] = [await timeRootRequest(`http://${own.host}:${own.port}`), await timeRootRequest(url)];
+    const formatMs = (ms: number | undefined): string => (ms === undefined ? 'no response' : `${ms} ms`);
     return {
-      inForce: near !== undefined && far !== undefined && far - near >= EXTRA_MS,
-      seen: `GET / takes ${inWords(near)} on its own port and ${inWords(far)} on the clients' port`,
+      inForce: directMs !== undefined && proxiedMs !== undefined && proxiedMs - directMs >= MIN_EXTRA_LATENCY_MS,
+      seen: `GET / takes ${formatMs(directMs)} on its own port and ${formatMs(proxiedMs)} on the clients' port`,
     };
   },
   expect: (spec, target) => expected(null, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -6,16 +6,16 @@ import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** The row that changes: what it was, so that it can be put back. */
-interface Row {
+/** A row of `user_providers`, saved so that it can be inserted again. */
+interface ProviderRow {
   readonly user: SpecIdentity;
   readonly provider: string;
   readonly userId: number;
   readonly config: string;
 }
 
-/** The first user whose own provider a route names. */
-function userWithRoute({ identities, routes }: LabSpec): { readonly user: SpecIdentity; readonly provider: string } | undefined {
+/** Returns the first user who owns a provider (`own`) that a route calls. */
+function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly user: SpecIdentity; readonly provider: string } | undefined {
   for (const user of identities) {
     const routed = routes.some((route) => route.identities.includes(user.id) && route.model === `user-provider:${user.own?.id}`);
     if (user.own !== undefined && routed) return { user, provider: user.own.id };
@@ -25,8 +25,8 @@ function userWithRoute({ identities, routes }: LabSpec): { readonly user: SpecId
 
 const schemaOf = (lab: Lab): string => lab.spec.environments.production.schema;
 
-async function rowOf(lab: Lab): Promise<Row | undefined> {
-  const found = userWithRoute(lab.spec);
+async function readProviderRow(lab: Lab): Promise<ProviderRow | undefined> {
+  const found = findRoutedUserProvider(lab.spec);
   if (found === undefined) return undefined;
   const { user, provider } = found;
   const [row] = await lab.mysql.root(
@@ -37,31 +37,35 @@ async function rowOf(lab: Lab): Promise<Row | undefined> {
   return row === undefined ? undefined : { user, provider, userId: Number(row['user_id']), config: String(row['config']) };
 }
 
-/** The user's first request on that node: from now on the node knows what it sees now. */
-async function serveOnce(lab: Lab, node: LabNode, { user, provider }: Row): Promise<void> {
+/** Sends a chat as the user, which makes the node load and cache that user's providers. */
+async function primeUserCache(lab: Lab, node: LabNode, { user, provider }: ProviderRow): Promise<void> {
   await send(`${node.url}/api/u/${user.username}/chat/completions`, {
     token: lab.token(user.id),
     json: { model: `user-provider/${provider}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
 }
 
-/** A node had served a user before that user's provider was saved; the others were started after it. */
-export const nodeStaleUserConfig = defineFault<Row>({
+/**
+ * Fault: a node cached a user's configuration before the user's provider was saved. The lab deletes the provider's row, restarts all
+ * nodes, lets only the target serve the user, and inserts the row again. The proof shows that MySQL has the provider and the node does not
+ * list it.
+ */
+export const nodeStaleUserConfig = defineFault<ProviderRow>({
   id: 'node-stale-user-config',
   title: "a node keeps a user's old configuration after a change in MySQL",
   released: true,
   at: 'node',
-  isPossible: (spec) => userWithRoute(spec) !== undefined,
+  isPossible: (spec) => findRoutedUserProvider(spec) !== undefined,
   nodes: (spec) => spec.nodes.map(({ id }) => id),
   async starting({ lab }) {
-    const row = await rowOf(lab);
+    const row = await readProviderRow(lab);
     if (row === undefined) throw new Error("Failed to find the row of a user's provider in MySQL. Please report this.");
     await lab.mysql.root(`DELETE FROM ${schemaOf(lab)}.user_providers WHERE user_id = ? AND provider_id = ?`, [row.userId, row.provider]);
     return row;
   },
   async started({ lab, place: target }, row) {
     if (row === undefined) return;
-    await serveOnce(lab, lab.node(target), row);
+    await primeUserCache(lab, lab.node(target), row);
     await lab.mysql.root(`INSERT INTO ${schemaOf(lab)}.user_providers (user_id, provider_id, config) VALUES (?, ?, ?)`, [
       row.userId,
       row.provider,
@@ -70,15 +74,15 @@ export const nodeStaleUserConfig = defineFault<Row>({
   },
   async prove({ lab, place: target }) {
     const node = lab.node(target);
-    const found = userWithRoute(lab.spec);
+    const found = findRoutedUserProvider(lab.spec);
     if (found === undefined) return { inForce: false, seen: 'no route leads to a provider of a user' };
     const { user, provider } = found;
-    const held = (await rowOf(lab)) !== undefined;
+    const isInDatabase = (await readProviderRow(lab)) !== undefined;
     const response = await send(`${node.url}/api/u/${user.username}/providers`, { token: lab.token(user.id) });
-    const listed = response.text.includes(`"${provider}"`);
+    const isListed = response.text.includes(`"${provider}"`);
     return {
-      inForce: held && response.status === 200 && !listed,
-      seen: `MySQL ${held ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${listed ? 'has' : 'does not have'} it`,
+      inForce: isInDatabase && response.status === 200 && !isListed,
+      seen: `MySQL ${isInDatabase ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${isListed ? 'has' : 'does not have'} it`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),

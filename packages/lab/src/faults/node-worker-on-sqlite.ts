@@ -3,9 +3,13 @@ import { send } from '../send.js';
 import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-const TRIES = 24;
+/** The proof opens this many connections, so the second worker gets at least 3 of them. */
+const PROOF_CONNECTIONS = 24;
 
-/** One of the processes behind a node's address keeps its database in a file; it takes every k-th connection. */
+/**
+ * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker and diverts every n-th connection to it
+ * (`every`). That worker knows no users, so the proof expects a user's token to be rejected on some connections but not on all.
+ */
 export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   id: 'node-worker-on-sqlite',
   title: "one of a node's workers serves from a local file",
@@ -32,11 +36,12 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
     const user = lab.spec.identities.find(({ kind }) => kind === 'user');
     const token = lab.token(user?.id ?? '');
     const statuses: number[] = [];
-    for (let turn = 0; turn < TRIES; turn += 1) statuses.push((await send(`${node.url}/api/u/${user?.username}/models`, { token })).status);
+    for (let sent = 0; sent < PROOF_CONNECTIONS; sent += 1)
+      statuses.push((await send(`${node.url}/api/u/${user?.username}/models`, { token })).status);
     const rejected = statuses.filter((status) => status === 403).length;
     return {
-      inForce: rejected > 0 && rejected < TRIES,
-      seen: `the token of ${user?.username} is rejected on ${rejected} of ${TRIES} new connections`,
+      inForce: rejected > 0 && rejected < PROOF_CONNECTIONS,
+      seen: `the token of ${user?.username} is rejected on ${rejected} of ${PROOF_CONNECTIONS} new connections`,
     };
   },
   expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),

@@ -4,12 +4,16 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { type HeldSessions, heldSessions, refusalOf } from './mysql-sessions.js';
 
+/** Sets the connection limit of the nodes' account. 0 removes the limit. */
 async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<void> {
   const { account } = spec.environments.production;
   await mysql.script(`ALTER USER ${quoted(account)}@'%' WITH MAX_USER_CONNECTIONS ${connections}`);
 }
 
-/** The nodes' account may open so many connections, and a client that uses it as well holds them all. */
+/**
+ * Fault: the nodes' MySQL account has a connection limit, and another client of that account uses it up. The lab sets the limit and holds
+ * that many sessions. The proof shows that one more login is refused.
+ */
 export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   id: 'nodes-account-connection-limit',
   title: "the nodes' account has reached its own connection limit",
@@ -19,9 +23,9 @@ export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   starting: async ({ lab }) => heldSessions(lab),
   async started({ lab, drawn }, sessions) {
     const connections = Math.round(drawn('connections'));
-    // Only connections that are opened after it count.
+    // The limit comes first, because MySQL counts only connections that are opened after it is set.
     await limitAccount(lab, connections);
-    for (let nth = 0; nth < connections; nth++) await sessions?.open('production');
+    for (let opened = 0; opened < connections; opened++) await sessions?.open('production');
   },
   async undo({ lab }, sessions) {
     await limitAccount(lab, 0);

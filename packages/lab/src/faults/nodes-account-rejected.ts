@@ -4,7 +4,7 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { refusalOf } from './mysql-sessions.js';
 
-/** The account logs in anew: whoever kept a connection would not notice. */
+/** Changes the password of the nodes' account and kills its sessions, because open connections would keep working. */
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
   const { account } = spec.environments.production;
   await mysql.script(`ALTER USER ${quoted(account)}@'%' IDENTIFIED BY ${quoted(password)}`);
@@ -12,7 +12,10 @@ async function changePassword({ mysql, spec }: Lab, password: string): Promise<v
     await mysql.script(`KILL ${id}`).catch(() => undefined);
 }
 
-/** Somebody changed the password of the nodes' account in MySQL, and not in their files. */
+/**
+ * Fault: the password of the nodes' account was changed in MySQL but not in their configuration. The proof shows that a login with the
+ * configured password gets "Access denied".
+ */
 export const nodesAccountRejected = defineFault({
   id: 'nodes-account-rejected',
   title: "MySQL rejects the nodes' account since its password was changed",

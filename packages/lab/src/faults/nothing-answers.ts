@@ -3,7 +3,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { listens } from './observe/tcp.js';
 
-/** Every way from here to a node is closed; the nodes run, and the balancer reaches them. */
+/**
+ * Fault: no node is reachable from the checker's machine, although all run and the balancer reaches them. The lab closes the TCP proxies
+ * (`wires`) through which clients reach the nodes. The proof shows that those ports are closed and that the balancer still serves.
+ */
 export const nothingAnswers = defineFault({
   id: 'nothing-answers',
   title: 'no node can be reached from here',
@@ -16,10 +19,13 @@ export const nothingAnswers = defineFault({
     await Promise.all(lab.nodes.map((node) => node.wires.client.revert()));
   },
   async prove({ lab }) {
-    const ways = await Promise.all(lab.nodes.map(({ wires }) => listens({ host: '127.0.0.1', port: wires.client.port })));
-    const through = (await send(`${lab.balancer.url}/`)).status;
-    const open = ways.filter(Boolean).length;
-    return { inForce: open === 0 && through === 200, seen: `${open} of ${ways.length} links are open; the balancer returns ${through}` };
+    const isLinkOpen = await Promise.all(lab.nodes.map(({ wires }) => listens({ host: '127.0.0.1', port: wires.client.port })));
+    const balancerStatus = (await send(`${lab.balancer.url}/`)).status;
+    const openLinks = isLinkOpen.filter(Boolean).length;
+    return {
+      inForce: openLinks === 0 && balancerStatus === 200,
+      seen: `${openLinks} of ${isLinkOpen.length} links are open; the balancer returns ${balancerStatus}`,
+    };
   },
   expect: () => expected(null, 'network', 'infrastructure', suspect.everything),
 });

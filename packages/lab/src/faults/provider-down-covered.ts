@@ -2,7 +2,10 @@ import { expected } from './expect.js';
 import { refusingProvider } from './refusing-provider.js';
 import { selectionsAvoiding } from './setup-edits.js';
 
-/** A provider refuses, and every rotation that holds it goes on with another member. */
+/**
+ * Fault: a provider refuses connections, but every rotation (a weighted group of providers) that contains it has another member.
+ * Autoselects are moved to another provider for their selection. The proof expects a closed port, and a fallback on every node.
+ */
 export const providerDownCovered = refusingProvider({
   id: 'provider-down-covered',
   title: 'a provider refuses connections, and every rotation over it has another member',

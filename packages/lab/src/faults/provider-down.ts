@@ -2,7 +2,10 @@ import { expected } from './expect.js';
 import { refusingProvider } from './refusing-provider.js';
 import { dependingOn } from './setup-edits.js';
 
-/** A provider refuses, and on every node each rotation that holds it holds it alone. */
+/**
+ * Fault: a provider refuses connections, and is the only member of each rotation (a weighted group of providers) that contains it. The
+ * proof expects a closed port, and a fallback on no node.
+ */
 export const providerDown = refusingProvider({
   id: 'provider-down',
   title: 'a provider refuses connections, and routes depend on it alone',

@@ -10,7 +10,7 @@ import { expected, suspect } from './expect.js';
 import { nodesWithSpare } from './observe/covered.js';
 import { dependingOn } from './setup-edits.js';
 
-/** A completion asked of a provider itself, in the protocol of its type and past every node; undefined where nothing came in time. */
+/** Sends a chat directly to a provider, in its own protocol and bypassing the nodes. Returns undefined if it fails or times out. */
 function probeUpstream(lab: Lab, provider: string, timeoutMs = 5000): Promise<Reply | undefined> {
   const { type, model } = providerOf(lab.spec, provider);
   const { host, port } = lab.upstreams.endpoint(provider);
@@ -21,8 +21,7 @@ function probeUpstream(lab: Lab, provider: string, timeoutMs = 5000): Promise<Re
   return send(`http://${host}:${port}${path}`, { json, timeoutMs }).catch(() => undefined);
 }
 
-/** For a person. */
-function inWordsOf(reply: Reply | undefined): string {
+function describeReply(reply: Reply | undefined): string {
   return reply === undefined ? 'nothing in time' : `${reply.status} ${reply.text.slice(0, 80)}`;
 }
 
@@ -30,13 +29,17 @@ interface ProviderFault {
   readonly id: string;
   readonly title: string;
   readonly behaviour: Behaviour | ((spec: LabSpec) => Behaviour);
-  /** Whether the provider itself, asked past every node, shows it. */
+  /** Returns whether the provider's direct response shows the fault. `reply` is undefined after a timeout. */
   shows(reply: Reply | undefined): boolean;
+  /** The timeout of the proof's request. */
   readonly patienceMs?: number;
   readonly waits?: true;
 }
 
-/** A provider that behaves so for everybody, while on every node each rotation that holds it holds it alone. */
+/**
+ * Defines a fault in which a fake provider misbehaves for all callers. The nodes are restarted with no fallback for it, so that its
+ * failures reach clients. The proof calls the provider directly.
+ */
 export function providerFault({ id, title, behaviour, shows, patienceMs, waits }: ProviderFault): Fault {
   return defineFault({
     id,
@@ -55,17 +58,17 @@ export function providerFault({ id, title, behaviour, shows, patienceMs, waits }
     },
     async prove({ lab, place: target }) {
       const reply = await probeUpstream(lab, target, patienceMs);
-      const spare = await nodesWithSpare(lab, target);
+      const nodesWithFallback = await nodesWithSpare(lab, target);
       return {
-        inForce: shows(reply) && spare === 0,
-        seen: `${target} itself returns ${inWordsOf(reply)}; on ${spare} nodes a rotation has a second member beside it`,
+        inForce: shows(reply) && nodesWithFallback === 0,
+        seen: `${target} itself returns ${describeReply(reply)}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
     expect: (_spec, target) => expected(null, 'provider', 'route-policy', suspect.provider(target)),
   });
 }
 
-/** What nodes told each other of its failures outlives the cause. */
+/** Deletes the provider's cooldown from Redis. Nodes share it there, and it would outlast the fault. */
 export async function forgetCooldowns({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
   await redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`);
 }

@@ -9,7 +9,7 @@ function isJson(text: string): boolean {
   }
 }
 
-/** A provider answers 200 with half a JSON document. */
+/** Fault: a provider returns 200 with a truncated JSON document. The proof calls it directly and fails to parse the response. */
 export const providerGarbles = providerFault({
   id: 'provider-garbles',
   title: 'a provider returns malformed JSON',

@@ -1,9 +1,9 @@
 import { providerFault } from './provider-fault.js';
 
-/** A provider turns everybody away as too many, and says to come back in a second. */
+/** Fault: a provider returns 429 to every request, with `Retry-After: 1`. The proof calls it directly. */
 export const providerRateLimits = providerFault({
   id: 'provider-rate-limits',
-  title: 'a provider turns requests away as too many',
+  title: 'a provider rate-limits every request',
   behaviour: { kind: 'status', status: 429, retryAfter: 1 },
   shows: (reply) => reply?.status === 429,
 });

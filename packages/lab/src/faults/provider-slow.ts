@@ -1,7 +1,7 @@
 import { providerFault } from './provider-fault.js';
 import { slowMs } from './slowness.js';
 
-/** A provider answers, but later than the routes allow. */
+/** Fault: a provider responds later than the routes allow. The proof calls it directly and expects no response within `patienceMs`. */
 export const providerSlow = providerFault({
   id: 'provider-slow',
   title: 'a provider exceeds the latency limits of the routes',

@@ -6,27 +6,31 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { refusesNodes } from './redis-refuses.js';
 
-const TRIES = 100;
-const EVERY_MS = 100;
+const MAX_POLLS = 100;
+const POLL_INTERVAL_MS = 100;
 
-/** Saves in the background, and waits until that has ended. */
+/** Starts a background save and waits until it has ended. */
 async function save(lab: Lab): Promise<void> {
   await lab.redis.command('BGSAVE');
-  for (let tries = 0; tries < TRIES; tries++) {
-    await sleep(EVERY_MS);
+  for (let tries = 0; tries < MAX_POLLS; tries++) {
+    await sleep(POLL_INTERVAL_MS);
     if (/^rdb_bgsave_in_progress:0/m.test(String(await lab.redis.command('INFO', 'persistence')))) return;
   }
 }
 
-/** Where its dump file belongs. */
+/** Returns the path of Redis's dump file. */
 async function dumpFile(lab: Lab): Promise<string> {
-  const told = await lab.redis.command('CONFIG', 'GET', 'dir');
-  const folder: unknown = Array.isArray(told) ? told[1] : undefined;
-  if (typeof folder !== 'string') throw new Error('Failed to find the folder of Redis: it did not say. Please look at its log.');
+  const reply = await lab.redis.command('CONFIG', 'GET', 'dir');
+  const folder: unknown = Array.isArray(reply) ? reply[1] : undefined;
+  if (typeof folder !== 'string')
+    throw new Error('Failed to find the folder of Redis: CONFIG GET dir returned none. Please check its log.');
   return join(folder, 'dump.rdb');
 }
 
-/** The shared Redis could not write its dump file, and takes no writes until it can: a folder has the name of the file. */
+/**
+ * Fault: Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, creates a folder under the
+ * file's name, and triggers a save. The proof shows that a chat causes MISCONF errors in Redis.
+ */
 export const redisCannotSave = defineFault({
   id: 'redis-cannot-save',
   title: 'the shared Redis cannot save to disk and refuses writes',

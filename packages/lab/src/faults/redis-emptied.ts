@@ -4,12 +4,16 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { countedByRedis } from './observe/redis-counters.js';
 
-const PROVEN_WITHIN_MS = 3_000;
+/** This is longer than the whole range of `everyMs`. */
+const PROOF_DURATION_MS = 3_000;
 
-/** Another client empties the shared Redis again and again: a test suite pointed at production. */
+/**
+ * Fault: another client flushes the shared Redis repeatedly, like a test suite that points at production. The lab sends FLUSHDB in a loop.
+ * The proof shows that Redis's counter of that command rises.
+ */
 export const redisEmptied = defineFault<Repeated>({
   id: 'redis-emptied',
-  title: 'another client empties the shared Redis again and again',
+  title: 'another client flushes the shared Redis repeatedly',
   released: true,
   at: 'none',
   ranges: { everyMs: [250, 2_000] },
@@ -17,9 +21,9 @@ export const redisEmptied = defineFault<Repeated>({
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
     const before = await countedByRedis(lab, 'commandstats', 'flushdb');
-    await sleep(PROVEN_WITHIN_MS);
-    const times = (await countedByRedis(lab, 'commandstats', 'flushdb')) - before;
-    return { inForce: times > 0, seen: `Redis counted ${times} FLUSHDB in ${PROVEN_WITHIN_MS} ms` };
+    await sleep(PROOF_DURATION_MS);
+    const flushes = (await countedByRedis(lab, 'commandstats', 'flushdb')) - before;
+    return { inForce: flushes > 0, seen: `Redis counted ${flushes} FLUSHDB in ${PROOF_DURATION_MS} ms` };
   },
   expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -5,7 +5,10 @@ import { listens } from './observe/tcp.js';
 
 const TIMEOUT_MS = 1000;
 
-/** The process of the shared Redis stands still: it accepts connections and answers no command. */
+/**
+ * Fault: the shared Redis hangs. The lab freezes its process. The proof shows that the port still accepts connections but PING gets no
+ * response.
+ */
 export const redisHangs = defineFault({
   id: 'redis-hangs',
   title: 'the shared Redis accepts connections and never responds',
@@ -15,11 +18,11 @@ export const redisHangs = defineFault({
   started: async ({ lab }) => lab.redis.freeze(),
   undo: async ({ lab }) => lab.redis.thaw(),
   async prove({ lab }) {
-    const open = await listens(lab.redis.endpoint);
+    const isOpen = await listens(lab.redis.endpoint);
     const responds = await speaks(lab.redis.endpoint, TIMEOUT_MS, 'PING\r\n');
     return {
-      inForce: open && !responds,
-      seen: `its port is ${open ? 'open' : 'closed'}, and PING gets ${responds ? 'a response' : 'nothing'}`,
+      inForce: isOpen && !responds,
+      seen: `its port is ${isOpen ? 'open' : 'closed'}, and PING gets ${responds ? 'a response' : 'nothing'}`,
     };
   },
   expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),

@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { refusesNodes } from './redis-refuses.js';
 
-/** A primary that takes writes only while replicas follow it has lost them. */
+/**
+ * Fault: the shared Redis accepts writes only while it has replicas, and has lost them. The lab, whose Redis has none, sets
+ * `min-replicas-to-write`. The proof shows that a chat causes NOREPLICAS errors in Redis.
+ */
 export const redisLacksReplicas = defineFault({
   id: 'redis-lacks-replicas',
   title: 'the shared Redis has too few replicas and refuses writes',

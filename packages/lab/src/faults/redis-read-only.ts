@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { refusesNodes } from './redis-refuses.js';
 
-/** After a failover the shared Redis is a replica; its primary is gone. Nobody listens on port 1. */
+/**
+ * Fault: after a failover the shared Redis is a read-only replica whose primary is gone. The lab makes it a replica of port 1, where
+ * nothing listens. The proof shows that a chat causes READONLY errors in Redis.
+ */
 export const redisReadOnly = defineFault({
   id: 'redis-read-only',
   title: 'the shared Redis is a read-only replica',

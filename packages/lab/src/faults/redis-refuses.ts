@@ -2,7 +2,10 @@ import type { Lab, Proof } from '../lab.js';
 import { chatOn } from './observe/chat.js';
 import { countedByRedis } from './observe/redis-counters.js';
 
-/** Whether Redis returns that error to a node that wants to cache a response, which it sends all the same. */
+/**
+ * Proves that Redis refuses the nodes' writes: a chat succeeds, but the node's attempt to cache it raises Redis's counter of `error` (e.g.
+ * `OOM`).
+ */
 export async function refusesNodes(lab: Lab, error: string): Promise<Proof> {
   const [node] = lab.nodes;
   if (node === undefined) return { inForce: false, seen: 'the lab has no node' };

@@ -4,12 +4,16 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect } from './expect.js';
 import { countedByRedis } from './observe/redis-counters.js';
 
-const PROVEN_WITHIN_MS = 3_000;
+/** This is longer than the longest cycle of a stall and the gap after it. */
+const PROOF_DURATION_MS = 3_000;
 
-/** The shared Redis answers nobody for a while, again and again: a slow disk, or large commands of others. */
+/**
+ * Fault: the shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. The lab sends CLIENT PAUSE in a loop.
+ * The proof shows that Redis's counter of that command rises.
+ */
 export const redisStalls = defineFault<Repeated>({
   id: 'redis-stalls',
-  title: 'the shared Redis stalls again and again',
+  title: 'the shared Redis stalls repeatedly',
   released: true,
   at: 'none',
   ranges: { stallMs: [250, 1_000], betweenMs: [200, 1_000] },
@@ -20,9 +24,9 @@ export const redisStalls = defineFault<Repeated>({
   undo: async (_, state) => state?.stop(),
   async prove({ lab }) {
     const before = await countedByRedis(lab, 'commandstats', 'client|pause');
-    await sleep(PROVEN_WITHIN_MS);
-    const times = (await countedByRedis(lab, 'commandstats', 'client|pause')) - before;
-    return { inForce: times > 0, seen: `Redis counted ${times} pauses in ${PROVEN_WITHIN_MS} ms` };
+    await sleep(PROOF_DURATION_MS);
+    const pauses = (await countedByRedis(lab, 'commandstats', 'client|pause')) - before;
+    return { inForce: pauses > 0, seen: `Redis counted ${pauses} pauses in ${PROOF_DURATION_MS} ms` };
   },
   expect: () => expected(null, 'cache', 'infrastructure', suspect.store('redis')),
 });

@@ -6,12 +6,15 @@ import { listens } from './observe/tcp.js';
 import { forgetCooldowns } from './provider-fault.js';
 
 interface RefusingProvider extends Required<Pick<FaultRecord<undefined>, 'id' | 'title' | 'setup'>> {
-  /** On how many of so many nodes a rotation goes on with another member. */
+  /** Returns how many of the lab's nodes must have a fallback for the provider in a rotation. */
   spared(nodes: number): number;
   expect(provider: ReturnType<typeof suspect.provider>): Expected;
 }
 
-/** A provider refuses connections; what the rotations over it hold besides makes the difference. */
+/**
+ * Defines a fault in which a provider refuses connections. `setup` decides whether its rotations have a fallback. The proof checks that
+ * the provider's port is closed and counts the nodes that have one.
+ */
 export function refusingProvider({ id, title, setup, spared, expect }: RefusingProvider): Fault {
   return defineFault({
     id,
@@ -28,11 +31,11 @@ export function refusingProvider({ id, title, setup, spared, expect }: RefusingP
       await forgetCooldowns(lab, target);
     },
     async prove({ lab, place: target }) {
-      const open = await listens(lab.upstreams.endpoint(target));
-      const spare = await nodesWithSpare(lab, target);
+      const isOpen = await listens(lab.upstreams.endpoint(target));
+      const nodesWithFallback = await nodesWithSpare(lab, target);
       return {
-        inForce: !open && spare === spared(lab.nodes.length),
-        seen: `the port of ${target} is ${open ? 'open' : 'closed'}; on ${spare} nodes a rotation has a second member beside it`,
+        inForce: !isOpen && nodesWithFallback === spared(lab.nodes.length),
+        seen: `the port of ${target} is ${isOpen ? 'open' : 'closed'}; on ${nodesWithFallback} nodes a rotation has a second member beside it`,
       };
     },
     expect: (_spec, target) => expect(suspect.provider(target)),

@@ -4,13 +4,13 @@ import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
 import { faultList } from './fault-list.js';
 
-/** Every fault that each engine can inject, in the order of docs/faults.md. */
+/** The faults that need no containers, in the order of docs/faults.md. */
 export const allFaults: readonly Fault[] = faultList;
 
-/** Those that only containers give after them. */
+/** All faults, including those that only the docker engine can inject. */
 export const knownFaults: readonly Fault[] = [...allFaults, ...containerFaults];
 
-/** The fault at every place where it can stand; once, without a place, where it has none. */
+/** Returns one request for each possible target of the fault, or a single request if it takes no target. */
 export function faultTargets(fault: Fault, spec: LabSpec): readonly FaultRequest[] {
   const targets = fault.targets(spec);
   return targets.length === 0 ? [{ id: fault.id }] : targets.map((target) => ({ id: fault.id, place: target }));

@@ -7,12 +7,12 @@ import { expected, suspect } from './expect.js';
 import { fileOf } from './observe/files.js';
 import { without, withoutProvider } from './setup-edits.js';
 
-/** What of a node's files, or of the database, a route is made of. */
-type Substance =
+/** Where a route is defined: in one of the nodes' files, or in a user's row in MySQL. `of` is the kind of definition. */
+type RouteDefinition =
   | { readonly of: 'autoselect' | 'rotation' | 'provider'; readonly id: string; readonly file: string }
   | { readonly of: 'row'; readonly id: string; readonly owner: SpecIdentity };
 
-function substance(spec: LabSpec, target: string): Substance {
+function findRouteDefinition(spec: LabSpec, target: string): RouteDefinition {
   const { model } = routeOf(spec, target);
   const [kind = '', id = ''] = model.split(/[:/]/);
   if (kind === 'autoselect') return { of: kind, id, file: 'autoselect.json' };
@@ -23,46 +23,49 @@ function substance(spec: LabSpec, target: string): Substance {
   return { of: 'row', id, owner };
 }
 
-function takenAway(setup: NodeSetup, { of, id }: Substance): NodeSetup {
+function withoutDefinition(setup: NodeSetup, { of, id }: RouteDefinition): NodeSetup {
   if (of === 'autoselect') return { ...setup, autoselects: without(setup.autoselects, id) };
   if (of === 'rotation') return { ...setup, rotations: without(setup.rotations, id) };
   return of === 'provider' ? withoutProvider(setup, id) : setup;
 }
 
-const table = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_providers`;
+const userProvidersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_providers`;
 
-/** A route the apps call is on no node: its rotation, autoselect, provider or row is gone. */
+/**
+ * Fault: a route that applications call exists on no node. The lab removes its rotation, autoselect or provider from the nodes' files, or
+ * deletes the user's provider from MySQL. The proof checks that the definition is gone.
+ */
 export const routeMissing = defineFault({
   id: 'route-missing',
   title: 'a route the apps call is on no node',
   released: true,
   at: 'route',
-  // A node reads a user's provider ids once, so the nodes start anew for a row too.
+  // All nodes restart even if only a row changes, because a node reads a user's provider ids only once.
   nodes: (spec) => spec.nodes.map(({ id }) => id),
-  setup: (setup, { lab, place: target }) => takenAway(setup, substance(lab.spec, target)),
+  setup: (setup, { lab, place: target }) => withoutDefinition(setup, findRouteDefinition(lab.spec, target)),
   async starting({ lab, place: target }) {
-    const what = substance(lab.spec, target);
-    if (what.of === 'row') await lab.mysql.root(`DELETE FROM ${table(lab)} WHERE provider_id = ?`, [what.id]);
+    const definition = findRouteDefinition(lab.spec, target);
+    if (definition.of === 'row') await lab.mysql.root(`DELETE FROM ${userProvidersTable(lab)} WHERE provider_id = ?`, [definition.id]);
     return undefined;
   },
   async undo({ lab, place: target }) {
-    const what = substance(lab.spec, target);
-    if (what.of !== 'row' || what.owner.own === undefined) return;
+    const definition = findRouteDefinition(lab.spec, target);
+    if (definition.of !== 'row' || definition.owner.own === undefined) return;
     const { schema } = lab.spec.environments.production;
     await lab.mysql.root(
-      `INSERT INTO ${table(lab)} (user_id, provider_id, config) SELECT id, ?, ? FROM ${schema}.users WHERE username = ?`,
-      [what.id, JSON.stringify(providerJson(what.owner.own)), what.owner.username ?? ''],
+      `INSERT INTO ${userProvidersTable(lab)} (user_id, provider_id, config) SELECT id, ?, ? FROM ${schema}.users WHERE username = ?`,
+      [definition.id, JSON.stringify(providerJson(definition.owner.own)), definition.owner.username ?? ''],
     );
   },
   async prove({ lab, place: target }) {
-    const what = substance(lab.spec, target);
-    if (what.of === 'row') {
-      const rows = await lab.mysql.root(`SELECT id FROM ${table(lab)} WHERE provider_id = ?`, [what.id]);
-      return { inForce: rows.length === 0, seen: `MySQL holds ${rows.length} rows of ${what.id}` };
+    const definition = findRouteDefinition(lab.spec, target);
+    if (definition.of === 'row') {
+      const rows = await lab.mysql.root(`SELECT id FROM ${userProvidersTable(lab)} WHERE provider_id = ?`, [definition.id]);
+      return { inForce: rows.length === 0, seen: `MySQL holds ${rows.length} rows of ${definition.id}` };
     }
-    const texts = await Promise.all(lab.nodes.map((node) => fileOf(node, what.file)));
-    const holding = texts.filter((text) => text.includes(`"${what.id}": {`)).length;
-    return { inForce: holding === 0, seen: `${what.file} holds ${what.id} on ${holding} nodes` };
+    const texts = await Promise.all(lab.nodes.map((node) => fileOf(node, definition.file)));
+    const nodesWithRoute = texts.filter((text) => text.includes(`"${definition.id}": {`)).length;
+    return { inForce: nodesWithRoute === 0, seen: `${definition.file} holds ${definition.id} on ${nodesWithRoute} nodes` };
   },
   expect: (spec, target) => expected(null, 'route', 'route-policy', suspect.route(spec, target)),
 });

@@ -5,13 +5,16 @@ import { expected, suspect, symptoms } from './expect.js';
 import { forgetFile } from './fell-back.js';
 import { servesFromFile } from './observe/on-sqlite.js';
 
-/** Production's account, and the schema that is none of its business. */
-function grant({ spec }: Lab): { readonly on: string; readonly account: string } {
+/** Returns the operands of a GRANT that lets production's account see staging's schema. */
+function stagingGrant({ spec }: Lab): { readonly on: string; readonly account: string } {
   const { production, staging } = spec.environments;
   return { on: `${staging.schema}.*`, account: `${quoted(production.account)}@'%'` };
 }
 
-/** The nodes' account may see a second AISBF schema: nodes that start stumble over it and serve from files of their own. */
+/**
+ * Fault: the nodes' account can see a second AISBF schema, which makes starting nodes fall back to SQLite. The lab grants access to
+ * staging's schema and restarts the nodes. The proof counts the grants and checks that every node uses SQLite.
+ */
 export const schemaVisibleTwice = defineFault({
   id: 'schema-visible-twice',
   title: "the nodes' account may see a second AISBF schema",
@@ -19,12 +22,12 @@ export const schemaVisibleTwice = defineFault({
   at: 'none',
   nodes: (spec) => spec.nodes.map(({ id }) => id),
   async starting({ lab }) {
-    const { on, account } = grant(lab);
+    const { on, account } = stagingGrant(lab);
     await lab.mysql.script(`GRANT SELECT ON ${on} TO ${account}`);
     return undefined;
   },
   async undo({ lab }) {
-    const { on, account } = grant(lab);
+    const { on, account } = stagingGrant(lab);
     await lab.mysql.script(`REVOKE SELECT ON ${on} FROM ${account}`);
     await forgetFile(lab.nodes);
   },

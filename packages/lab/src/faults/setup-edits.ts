@@ -1,34 +1,37 @@
 import type { AutoselectJson, NodeSetup, RotationJson } from '../files/node-files.js';
 
-/** The record without that key. */
+// Faults change a node's configuration (`NodeSetup`) with these pure functions. A rotation is a weighted group of providers.
+// An autoselect lets a model, its `selection_model`, choose the model for each request.
+
+/** Returns a copy of the record without that key. */
 export function without<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).filter(([name]) => name !== key));
 }
 
-/** The record with every value changed. */
+/** Returns a copy of the record with `change` applied to every value. */
 export function mapped<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
-/** The setup with another prefix of the response cache. */
+/** Sets the key prefix of the response cache. */
 export function withResponsePrefix(setup: NodeSetup, prefix: string): NodeSetup {
   return { ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, redis_key_prefix: prefix } } };
 }
 
-/** An autoselect whose selection does not go over `provider`: over the first other provider that answers in the selector's way. */
-function selectedElsewhere(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
+/** Moves an autoselect's selection model off `provider`, to the first other provider of type ollama, which can act as a selector. */
+function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
   if (!autoselect.selection_model.startsWith(`${provider}/`)) return autoselect;
   const other = Object.values(setup.providers).find(({ id, type }) => id !== provider && type === 'ollama');
   const model = other?.models[0]?.name;
   return other === undefined || model === undefined ? autoselect : { ...autoselect, selection_model: `${other.id}/${model}` };
 }
 
-/** No autoselect makes its choice over that provider. */
+/** Ensures that no autoselect uses the provider for its selection model. */
 export function selectionsAvoiding(setup: NodeSetup, provider: string): NodeSetup {
-  return { ...setup, autoselects: mapped(setup.autoselects, (one) => selectedElsewhere(one, provider, setup)) };
+  return { ...setup, autoselects: mapped(setup.autoselects, (autoselect) => withOtherSelector(autoselect, provider, setup)) };
 }
 
-/** Each rotation that holds the provider holds it alone. */
+/** Makes the provider the only member of each rotation that contains it. */
 export function rotationsAlone(setup: NodeSetup, provider: string): NodeSetup {
   return {
     ...setup,
@@ -39,17 +42,17 @@ export function rotationsAlone(setup: NodeSetup, provider: string): NodeSetup {
   };
 }
 
-/** What every provider fault needs to show: nothing stands in for the provider, and no autoselect chooses over it. */
+/** Prepares a provider fault: no rotation has a fallback for the provider, and no autoselect needs it for its selection. */
 export function dependingOn(setup: NodeSetup, provider: string): NodeSetup {
   return selectionsAvoiding(rotationsAlone(setup, provider), provider);
 }
 
-/** The provider is configured nowhere. */
+/** Removes the provider from providers, rotations and selection models. */
 export function withoutProvider(setup: NodeSetup, provider: string): NodeSetup {
-  const dropped = (rotation: RotationJson): RotationJson => ({
+  const withoutMember = (rotation: RotationJson): RotationJson => ({
     ...rotation,
     providers: rotation.providers.filter((member) => member.provider_id !== provider),
   });
-  const rest = selectionsAvoiding(setup, provider);
-  return { ...rest, providers: without(rest.providers, provider), rotations: mapped(rest.rotations, dropped) };
+  const reselected = selectionsAvoiding(setup, provider);
+  return { ...reselected, providers: without(reselected.providers, provider), rotations: mapped(reselected.rotations, withoutMember) };
 }

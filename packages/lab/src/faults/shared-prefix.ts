@@ -2,7 +2,10 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { inWords, keysWrittenBy } from './observe/response-keys.js';
 
-/** Staging's nodes write under production's prefixes on the one Redis; what they declare is still their own. */
+/**
+ * Fault: staging writes under production's key prefixes in the shared Redis, although the cluster file declares separate ones. The lab
+ * restarts the staging node with production's prefixes. The proof watches which keys it writes for a chat.
+ */
 export const sharedPrefix = defineFault({
   id: 'shared-prefix',
   title: "another environment writes under production's prefixes",

@@ -1,4 +1,4 @@
 import type { LabSpec } from '../spec/spec.js';
 
-/** Well past what the cluster file allows a route, and within what anybody waits for an answer (10 s). */
+/** Returns the delay that slow-component faults add: well above the routes' latency limit, but below the request timeout of 10 s. */
 export const slowMs = ({ maxLatencyMs }: LabSpec): number => maxLatencyMs + 1000;

@@ -5,8 +5,8 @@ import { defineFault } from './define-fault.js';
 import { expected, suspect, symptoms } from './expect.js';
 import { inShort } from './observe/chat.js';
 
-/** The tier that a released node gives to every user it makes: its first start puts it into the table. */
-const FREE_TIER = 1;
+/** The id of the tier that AISBF gives to every new user. A node creates this tier at its first start. */
+const FREE_TIER_ID = 1;
 
 const usernameOf = (lab: Lab, identity: string): string => identityOf(lab.spec, identity).username ?? '';
 
@@ -15,17 +15,20 @@ function setTier(lab: Lab, identity: string, tier: number | null): Promise<unkno
   return lab.mysql.root(`UPDATE ${schema}.users SET tier_id = ? WHERE username = ?`, [tier, usernameOf(lab, identity)]);
 }
 
-/** A user has a tier, as all have by default; the releases answer 500 to all but listings then. */
+/**
+ * Fault: a user has an account tier, as users do by default, and released AISBF then returns 500 for everything but listings. The lab sets
+ * the tier in MySQL. The proof reads it back and shows that a request as that user gets 500.
+ */
 export const tierBlocksUser = defineFault({
   id: 'tier-blocks-user',
   title: "a user's tier makes the release fail at everything but listings",
   released: true,
   at: 'user',
-  // As designed a tier limits nobody, so there is nothing to be brought about under the playbook.
+  // Under the `playbook` contract (AISBF as documented) a tier blocks no user, so the fault has no target there.
   targets: ({ contract, identities }) =>
     contract === 'playbook' ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
   async started({ lab, place: target }) {
-    await setTier(lab, target, FREE_TIER);
+    await setTier(lab, target, FREE_TIER_ID);
   },
   async undo({ lab, place: target }) {
     await setTier(lab, target, null);
@@ -37,7 +40,7 @@ export const tierBlocksUser = defineFault({
       `SELECT t.name FROM ${schema}.users u JOIN ${schema}.account_tiers t ON t.id = u.tier_id WHERE u.username = ?`,
       [username],
     );
-    // A path that does not exist: answered 404 once the tier was looked at.
+    // The node checks the tier before the path, so a healthy node returns 404 here.
     const response = await send(`${lab.nodes[0]?.url}/api/u/${username}/nothing-of-that-name`, { token: lab.token(target) });
     return {
       inForce: row !== undefined && response.status === 500,

@@ -7,7 +7,10 @@ function setActive(lab: Lab, identity: string, active: 0 | 1): Promise<unknown> 
   return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET is_active = ? WHERE token = ?`, [active, lab.token(identity)]);
 }
 
-/** A user's token was revoked in MySQL, and an app, like the cluster file, still has it. */
+/**
+ * Fault: a user's token was revoked, but applications and the cluster file still use it. The lab clears `is_active` in MySQL, and the
+ * proof reads it back.
+ */
 export const tokenInactive = defineFault({
   id: 'token-inactive',
   title: "a user's token was revoked and is still in use",

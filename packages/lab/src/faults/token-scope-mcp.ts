@@ -7,7 +7,7 @@ function setScope(lab: Lab, identity: string, scope: string): Promise<unknown> {
   return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET scope = ? WHERE token = ?`, [scope, lab.token(identity)]);
 }
 
-/** A user's token was made for MCP and is used on the API. */
+/** Fault: a user's token is valid only for MCP, but is used on the API. The lab changes its scope in MySQL, and the proof reads it back. */
 export const tokenScopeMcp = defineFault({
   id: 'token-scope-mcp',
   title: "a user's token has the scope mcp and is used on the API",

@@ -3,32 +3,36 @@ import { defineFault } from './define-fault.js';
 import { declared, editIdentity } from './edit-identity.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-const users = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
+const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
 
-/** The next user of the lab; the first one after the last. */
+/** Returns the user whose token is swapped with the target's: the next user of the lab, wrapping around. */
 function partnerOf(spec: LabSpec, target: string): string {
-  const all = users(spec);
-  return all[(all.indexOf(target) + 1) % all.length] ?? target;
+  const ids = userIds(spec);
+  return ids[(ids.indexOf(target) + 1) % ids.length] ?? target;
 }
 
-/** Two users' secrets were put in each other's place where the apps and the cluster file get them. */
+/**
+ * Fault: the tokens of 2 users were swapped in the applications' secrets. The lab swaps them in the cluster file. The proof looks up in
+ * MySQL who owns the token that the file gives to the target.
+ */
 export const tokensExchanged = defineFault({
   id: 'tokens-exchanged',
   title: 'the secrets of two users are exchanged',
   released: true,
   at: 'user',
-  targets: (spec) => (users(spec).length > 1 ? users(spec) : []),
+  targets: (spec) => (userIds(spec).length > 1 ? userIds(spec) : []),
   cluster(document, { lab, place: target }) {
-    const [one, other] = [target, partnerOf(lab.spec, target)].map((id) => declared(document, identityOf(lab.spec, id).name));
-    if (one === undefined || other === undefined) return document;
-    const half = editIdentity(document, one.id, (identity) => ({ ...identity, token: other.token }));
-    return editIdentity(half, other.id, (identity) => ({ ...identity, token: one.token }));
+    const [first, second] = [target, partnerOf(lab.spec, target)].map((id) => declared(document, identityOf(lab.spec, id).name));
+    if (first === undefined || second === undefined) return document;
+    const halfSwapped = editIdentity(document, first.id, (identity) => ({ ...identity, token: second.token }));
+    return editIdentity(halfSwapped, second.id, (identity) => ({ ...identity, token: first.token }));
   },
   async prove({ lab, place: target }) {
     const { schema } = lab.spec.environments.production;
     const { username, token } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const [row] = await lab.mysql.root(
       `SELECT u.username FROM ${schema}.user_api_tokens t JOIN ${schema}.users u ON u.id = t.user_id WHERE t.token = ?`,
+      // The cluster file holds `${NAME}`, a reference to an environment variable.
       [lab.env[token.replaceAll(/[${}]/g, '')] ?? ''],
     );
     const owner = String(row?.['username']);

@@ -3,13 +3,16 @@ import { defineFault } from './define-fault.js';
 import { declared, editIdentity } from './edit-identity.js';
 import { expected, suspect, symptoms } from './expect.js';
 
-/** With a capital, or without one where it has one. */
+/** Toggles the case of the first letter. */
 function otherSpelling(username: string): string {
   const first = username.charAt(0);
   return `${first === first.toUpperCase() ? first.toLowerCase() : first.toUpperCase()}${username.slice(1)}`;
 }
 
-/** The cluster file, like an app's settings, spells a user otherwise; a node compares to the letter. */
+/**
+ * Fault: an application spells a username in another case, and nodes compare names case-sensitively. The lab changes the name in the
+ * cluster file. The proof compares it with the name in MySQL.
+ */
 export const usernameDiffers = defineFault({
   id: 'username-differs',
   title: 'the path names another spelling of the user',
@@ -24,8 +27,8 @@ export const usernameDiffers = defineFault({
     const { schema } = lab.spec.environments.production;
     const { username } = declared(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT username FROM ${schema}.users WHERE LOWER(username) = LOWER(?)`, [username ?? '']);
-    const held = String(rows[0]?.['username']);
-    return { inForce: rows.length === 1 && held !== username, seen: `MySQL holds ${held}, the cluster file says ${username}` };
+    const storedName = String(rows[0]?.['username']);
+    return { inForce: rows.length === 1 && storedName !== username, seen: `MySQL holds ${storedName}, the cluster file says ${username}` };
   },
   expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

@@ -6,14 +6,15 @@ import { seededRandom } from '../spec/seeded-random.js';
 import { failingRoutes } from './proofs/application.js';
 import type { Site, Variation } from './variation.js';
 
-/** The values of a variation's ranges; without a seed the middle of each. */
+/** Chooses a whole number from each of a variation's ranges. Without a seed it takes the geometric mean. */
 export const valuesOf = ({ ranges = {} }: Variation, seed?: number): Drawn =>
   mapped(drawnFrom(ranges, seed === undefined ? undefined : seededRandom(seed)), Math.round);
 
 /**
- * Applies a variation to a running lab, and proves that it is in force and that applications are served.
- * @returns what reverts it
- * @throws LabNotStarted where a proof fails; the lab is of no use then
+ * Applies a variation (a legitimate difference of a healthy cluster) to a running lab.
+ * It proves that the variation was absent before, that it is active now, and that every route still works.
+ * @returns a function that reverts the variation
+ * @throws LabNotStarted if a proof fails, which leaves the lab unusable
  */
 export async function applyVariation(lab: Lab, variation: Variation, seed?: number): Promise<() => Promise<void>> {
   const drawn = valuesOf(variation, seed);
@@ -25,17 +26,17 @@ export async function applyVariation(lab: Lab, variation: Variation, seed?: numb
     onRevert: (undo) => undos.unshift(undo),
     afterProof: (reset) => resets.push(reset),
   };
-  const failed = (why: string) => new LabNotStarted(`Failed to apply ${variation.id}: ${why}. Please report this.`);
+  const applyError = (reason: string) => new LabNotStarted(`Failed to apply ${variation.id}: ${reason}. Please report this.`);
 
   if (variation.apply !== undefined) {
     const before = await variation.proof.run(site);
-    if (before.inForce) throw failed(`its proof holds without it: ${before.seen}`);
+    if (before.inForce) throw applyError(`its proof holds without it: ${before.seen}`);
     await variation.apply(site);
   }
   const failing = await failingRoutes(lab);
-  if (failing.length > 0) throw failed(`the cluster is not healthy with it: ${failing.join('; ')}`);
+  if (failing.length > 0) throw applyError(`the cluster is not healthy with it: ${failing.join('; ')}`);
   const { inForce, seen } = await variation.proof.run(site);
-  if (!inForce) throw failed(`it is not in force: ${seen}`);
+  if (!inForce) throw applyError(`it is not in force: ${seen}`);
   for (const reset of resets) await reset();
   return async () => {
     for (const undo of undos) await undo();

@@ -4,7 +4,7 @@ import type { AisbfJson, NodeSetup } from '../files/node-files.js';
 import type { LabNode } from '../lab-parts.js';
 import type { Site } from './variation.js';
 
-/** Changes of a running lab. Each is taken back when the variation is reverted. */
+/** Variations change a running lab with these helpers. Each change is undone when the variation is reverted. */
 
 /** Edits the cluster file. */
 export function declare({ lab, onRevert }: Site, edit: (document: ClusterDocument) => ClusterDocument): void {
@@ -15,19 +15,20 @@ export function declare({ lab, onRevert }: Site, edit: (document: ClusterDocumen
 
 type DeclaredNode = ClusterDocument['nodes'][number];
 
-/** Sets keys of each node in the cluster file. */
+/** Sets keys in each node's entry of the cluster file. */
 export function declareNodes(site: Site, keysOf: (node: LabNode) => Partial<DeclaredNode>): void {
   const keys = new Map(site.lab.nodes.map((node) => [node.spec.name, keysOf(node)]));
   declare(site, (document) => ({ ...document, nodes: document.nodes.map((node) => ({ ...node, ...keys.get(node.id) })) }));
 }
 
+/** Sets keys in the `redis` section of the cluster file. */
 export const declareRedis = (site: Site, keys: Partial<ClusterDocument['redis']>): void =>
   declare(site, (document) => ({ ...document, redis: { ...document.redis, ...keys } }));
 
-/** The cluster file names neither contract nor release. */
+/** Removes the release from the cluster file and sets its contract to `auto`. */
 export const declareNoContract = (site: Site): void => declare(site, ({ release: _, ...document }) => ({ ...document, contract: 'auto' }));
 
-/** Restarts production's nodes with other files. */
+/** Restarts the production nodes with an edited configuration. */
 export async function configureNodes({ lab, onRevert }: Site, edit: (setup: NodeSetup, index: number) => NodeSetup): Promise<void> {
   const key = randomUUID();
   const restart = () => Promise.all(lab.nodes.map((node) => node.restart()));
@@ -42,7 +43,7 @@ export async function configureNodes({ lab, onRevert }: Site, edit: (setup: Node
 export const configureResponseCache = (site: Site, keys: Partial<AisbfJson['response_cache']>): Promise<void> =>
   configureNodes(site, (setup) => ({ ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, ...keys } } }));
 
-/** Runs statements in production's schema now, and others at the revert. */
+/** Runs `statements` in the production schema now, and `undo` when the variation is reverted. */
 export async function changeDatabase({ lab, onRevert }: Site, statements: string, undo: string): Promise<void> {
   const run = (sql: string) => lab.mysql.script(`USE ${lab.spec.environments.production.schema}; ${sql}`);
   await run(statements);

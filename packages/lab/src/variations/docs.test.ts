@@ -26,26 +26,26 @@ Before any diagnosis, a chat over each route must pass through the entry, and th
 R: released nodes can have it. "Same as" names faults that look the same from outside, "masks" those that do no harm or cannot be seen in such a cluster.
 Some faults use a component that a variation replaces, such as the lab's own balancer: \`lab\` refuses those pairs.`;
 
-const listed = (label: string, ids: readonly string[] = []): readonly string[] =>
+const labelledIds = (label: string, ids: readonly string[] = []): readonly string[] =>
   ids.length === 0 ? [] : [`${label} ${ids.map((id) => `\`${id}\``).join(', ')}`];
 
-function reported({ says, maySay }: Variation): string {
+function expectedWarningText({ says, maySay }: Variation): string {
   const id = says ?? maySay;
   return id === undefined ? 'nothing' : `${says === undefined ? 'nothing, or ' : ''}[${id}](findings/${id}.md)`;
 }
 
-function row(variation: Variation): string {
+function tableRow(variation: Variation): string {
   const { id, fakeOnly, title, source, needs = [], ranges = {}, proof, sameAs, masks } = variation;
   const details = [...needs, ...Object.entries(ranges).map(([name, [from, to]]) => `\`${name}\` ${from} to ${to}`)];
   if (source !== undefined) details.push(`[source](${source})`);
   const cluster = details.length === 0 ? title : `${title} (${details.join('; ')})`;
-  const faults = [...listed('same as', sameAs), ...listed('masks', masks)].join('; ');
-  return `| \`${id}\`${fakeOnly ? '' : ' R'} | ${cluster} | ${proof.text} | ${reported(variation)} | ${faults} |`;
+  const faults = [...labelledIds('same as', sameAs), ...labelledIds('masks', masks)].join('; ');
+  return `| \`${id}\`${fakeOnly ? '' : ' R'} | ${cluster} | ${proof.text} | ${expectedWarningText(variation)} | ${faults} |`;
 }
 
 it('docs/variations.md lists every variation', async () => {
   const head = ['| variation | cluster | proof | reported | faults |', '|---|---|---|---|---|'];
-  const sections = variationGroups.map(({ title, variations }) => [`## ${title}`, '', ...head, ...variations.map(row)].join('\n'));
+  const sections = variationGroups.map(({ title, variations }) => [`## ${title}`, '', ...head, ...variations.map(tableRow)].join('\n'));
   await expect(`${[INTRODUCTION, ...sections].join('\n\n')}\n`).toMatchFileSnapshot(join(DOCS, 'variations.md'));
 });
 

@@ -1,6 +1,6 @@
-/** Faults that several variations mask or exclude for the same reason. */
+/** These lists name faults that several variations (healthy cluster setups) hide or cannot be combined with, for the same reason. */
 
-/** Switches of the lab's own balancer, which a real one replaces. */
+/** These faults are switches of the lab's own balancer, so they cannot be injected when a real balancer replaces it. */
 export const OF_OWN_BALANCER = [
   'balancer-keeps-dead-node',
   'balancer-misses-node',
@@ -13,7 +13,7 @@ export const OF_OWN_BALANCER = [
   'balancer-limits-request-size',
 ] as const;
 
-/** A plain HTTP proxy in front of the entry's host and port. */
+/** These faults put a plain HTTP proxy in front of the entry's host and port. */
 export const BEFORE_ENTRY = [
   'balancer-rejects-everyone',
   'balancer-cuts-streams',
@@ -26,7 +26,7 @@ export const BEFORE_ENTRY = [
   'firewall-bans-clients',
 ] as const;
 
-/** These stand between the client and each node's address, where a sidecar stands too. */
+/** These faults act between the client and each node's address, where a sidecar would be. */
 export const AT_NODE_ADDRESSES = [
   'node-certificate-expired',
   'node-certificate-expires-soon',
@@ -34,7 +34,7 @@ export const AT_NODE_ADDRESSES = [
   'firewall-bans-clients',
 ] as const;
 
-/** These concern responses that are cached in the declared Redis. */
+/** These faults affect responses that are cached in the declared Redis. */
 export const OF_CACHED_RESPONSES = [
   'shared-prefix',
   'default-response-prefix',
@@ -51,5 +51,5 @@ export const OF_CACHED_RESPONSES = [
   'same-id-two-tenants',
 ] as const;
 
-/** These break a promise that only `entry.maxBodyBytes` makes. */
+/** These faults are detectable only if the cluster file sets `entry.maxBodyBytes`. */
 export const OF_REQUEST_SIZE = ['node-limits-request-size'] as const;

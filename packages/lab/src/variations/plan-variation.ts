@@ -10,14 +10,15 @@ import { programPath } from './programs.js';
 import { findVariation } from './registry.js';
 import type { StoreChoice, Variation } from './variation.js';
 
-/** How a lab with a variation is started. */
+/** The options and store servers to start a lab with, and the function that applies the variation once the lab is running. */
 export interface PlannedVariation {
   readonly options: LabOptions;
   readonly plan: Pick<LabPlan, 'mysql' | 'redis'>;
   apply(lab: Lab): Promise<unknown>;
 }
 
-function refusal({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
+/** Returns why the variation cannot be combined with these options, or undefined if it can. */
+function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
   if (options.engine === 'docker' || options.containers !== undefined) return 'containers cannot have it. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'released nodes cannot have it. Please use --node-kind fake';
   if (options.shape !== undefined) return "it needs the lab's own cluster. Please omit --from";
@@ -26,22 +27,24 @@ function refusal({ fakeOnly, excludes = [] }: Variation, options: LabOptions): s
   return clash && `it replaces the component that ${clash.id} uses. Please choose another fault`;
 }
 
-const serverOf = ({ program, args = [] }: StoreChoice = {}): StoreServer => ({ program: program && programPath(program), args });
+const toStoreServer = ({ program, args = [] }: StoreChoice = {}): StoreServer => ({ program: program && programPath(program), args });
 
 /**
- * @throws LabUsageError for an unknown variation, or one that such a lab cannot have
- * @throws LabNotStarted where a program is missing
+ * Validates a requested variation (a legitimate difference of a healthy cluster) and plans the lab for it, before anything starts.
+ * @throws LabUsageError if the variation is unknown or conflicts with the options
+ * @throws LabNotStarted if a program that it needs is not installed
  */
 export function planVariation(request: NonNullable<LabOptions['variation']>, options: LabOptions): PlannedVariation {
   const { id, seed } = typeof request === 'string' ? { id: request, seed: undefined } : request;
   const variation = findVariation(id);
-  const why = refusal(variation, options);
-  if (why !== undefined) throw new LabUsageError(`Failed to apply ${id}: ${why}.`);
+  const conflict = findConflict(variation, options);
+  if (conflict !== undefined) throw new LabUsageError(`Failed to apply ${id}: ${conflict}.`);
+  // `programPath` throws if the program is missing.
   for (const program of variation.needs ?? []) programPath(program);
-  const { mysql, redis, ...own } = variation.ownLab ?? {};
+  const { mysql, redis, ...requiredOptions } = variation.ownLab ?? {};
   return {
-    options: { ...options, ...own, engine: 'native' },
-    plan: { mysql: serverOf(mysql), redis: serverOf(redis) },
+    options: { ...options, ...requiredOptions, engine: 'native' },
+    plan: { mysql: toStoreServer(mysql), redis: toStoreServer(redis) },
     apply: (lab) => applyVariation(lab, variation, seed),
   };
 }

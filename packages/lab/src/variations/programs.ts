@@ -4,45 +4,51 @@ import { LabNotStarted } from '../errors.js';
 import { cacheFolder } from '../real/cache-folder.js';
 import { findBinary } from '../stores/find-binary.js';
 
+/** A third-party program that variations run, such as a balancer or a database server. */
 interface Program {
-  /** Where `scripts/setup-variations.mjs` puts it, below the cache's `programs`. */
+  /** The path at which `scripts/setup-variations.mjs` unpacks it, relative to `programs` in the cache folder. */
   readonly unpacked?: string;
-  /** Where this machine may have it. None where the name says nothing of maker or version: MariaDB has a `mysqld` too. */
+  /** Finds a copy that is installed on this machine. Omitted if the binary's name is ambiguous: MariaDB has a `mysqld` too. */
   installed?(): string | undefined;
+  /** The package that provides it, for error messages. */
   readonly source: string;
 }
 
 export const GALERA_LIBRARY = '/usr/lib/galera/libgalera_smm.so';
 
-const ofDebian = (folder: string, binary: string, name = binary): Program => ({
+const debianProgram = (folder: string, binary: string, name = binary): Program => ({
   unpacked: `debian/usr/${folder}/${binary}`,
   installed: () => findBinary(binary),
   source: `Debian's ${name}`,
 });
-const ofCondaForge = (name: string, binary = name): Program => ({ unpacked: `${name}/bin/${binary}`, source: `conda-forge's ${name}` });
+const condaForgeProgram = (name: string, binary = name): Program => ({
+  unpacked: `${name}/bin/${binary}`,
+  source: `conda-forge's ${name}`,
+});
 
 const PROGRAMS = {
-  nginx: ofDebian('sbin', 'nginx'),
-  haproxy: ofDebian('sbin', 'haproxy'),
-  apache: ofDebian('sbin', 'apache2', 'apache2-bin'),
-  caddy: ofDebian('bin', 'caddy'),
-  varnish: ofDebian('sbin', 'varnishd', 'varnish'),
+  nginx: debianProgram('sbin', 'nginx'),
+  haproxy: debianProgram('sbin', 'haproxy'),
+  apache: debianProgram('sbin', 'apache2', 'apache2-bin'),
+  caddy: debianProgram('bin', 'caddy'),
+  varnish: debianProgram('sbin', 'varnishd', 'varnish'),
   galera: { installed: () => [GALERA_LIBRARY].find(existsSync), source: "Debian's galera-4" },
-  traefik: { ...ofCondaForge('traefik'), installed: () => findBinary('traefik') },
-  valkey: { ...ofCondaForge('valkey-server'), installed: () => findBinary('valkey-server') },
-  'redis-8': ofCondaForge('redis-server'),
-  mysql: ofCondaForge('mysql-server', 'mysqld'),
+  traefik: { ...condaForgeProgram('traefik'), installed: () => findBinary('traefik') },
+  valkey: { ...condaForgeProgram('valkey-server'), installed: () => findBinary('valkey-server') },
+  'redis-8': condaForgeProgram('redis-server'),
+  mysql: condaForgeProgram('mysql-server', 'mysqld'),
 } as const satisfies Record<string, Program>;
 
 export type ProgramName = keyof typeof PROGRAMS;
 
+/** Returns the program's path, preferring the unpacked copy, or undefined if it is missing. */
 export function findProgram(name: ProgramName): string | undefined {
   const { unpacked, installed }: Program = PROGRAMS[name];
   const cached = unpacked === undefined ? [] : [join(cacheFolder(), 'programs', unpacked)];
   return cached.find(existsSync) ?? installed?.();
 }
 
-/** @throws LabNotStarted, saying what to install */
+/** Like `findProgram`, but throws a LabNotStarted that says what to install. */
 export function programPath(name: ProgramName): string {
   const path = findProgram(name);
   if (path !== undefined) return path;

@@ -18,6 +18,7 @@ import { traffic } from './catalogue/traffic.js';
 import { workers } from './catalogue/workers.js';
 import type { Variation, VariationGroup } from './variation.js';
 
+/** All variations (legitimate differences of a healthy cluster), in the order of docs/variations.md. */
 export const variationGroups: readonly VariationGroup[] = [
   balancers,
   documented,
@@ -39,7 +40,7 @@ export const variationGroups: readonly VariationGroup[] = [
 
 export const allVariations: readonly Variation[] = variationGroups.flatMap(({ variations }) => variations);
 
-/** @throws LabUsageError for an unknown one; lists the others */
+/** @throws LabUsageError for an unknown id. The message lists the valid ones. */
 export function findVariation(id: string): Variation {
   const found = allVariations.find((one) => one.id === id);
   if (found !== undefined) return found;

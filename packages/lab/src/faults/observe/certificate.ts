@@ -4,15 +4,16 @@ import { connect } from 'node:tls';
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Fronted } from '../behind-tls.js';
 
+/** The result of a TLS handshake with one node. */
 export interface Seen {
   readonly node: string;
-  /** Why a client that trusts the certificate hangs up; undefined: it does not. */
+  /** The error code, e.g. `CERT_HAS_EXPIRED`, if the handshake failed. */
   readonly refusedFor?: string;
-  /** When the certificate ends, of one that is accepted. */
+  /** The certificate's expiry date, if the handshake succeeded. */
   readonly ends?: Date;
 }
 
-/** What a client meets that trusts the certificate of that front and looks at it. */
+/** Performs a TLS handshake with a node's TLS proxy (`front`), as a client that trusts the lab's CA. */
 export async function meet({ node, ca, front }: Fronted): Promise<Seen> {
   const socket = connect({ host: LOOPBACK, port: front.port, ca: await readFile(ca) });
   try {

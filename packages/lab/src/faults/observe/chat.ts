@@ -4,7 +4,7 @@ import type { LabNode } from '../../lab-parts.js';
 import { tokenDoor } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
 
-/** Has a node look up a user's token: that of the harness's own user, which no route uses, or else anybody's. */
+/** Makes a node look up a user's token in its database. It prefers the dedicated test user (`harness`), which no route uses. */
 export function probeAsUser(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find(({ harness }) => harness === true) ?? users[0];
@@ -12,20 +12,22 @@ export function probeAsUser(lab: Lab, node: LabNode): Promise<Reply> {
 }
 
 export interface ChatOptions {
-  /** Default: one provider's model, directly. */
+  /** The default is the model of the lab's first provider. */
   readonly model?: string;
-  /** False: no Authorization header. */
+  /** Set to false to send no Authorization header. */
   readonly token?: false;
 }
 
-/** The provider of the usual request. */
+/** Returns the provider that proofs call by default: the lab's first. */
 export function usualProvider(lab: Lab): { readonly id: string; readonly model: string } {
   const [first] = lab.spec.providers;
   if (first === undefined) throw new Error('Failed to call a provider: the lab has none. Please report this.');
   return first;
 }
 
-/** One completion of a prompt never asked before, sent to one node, or to the balancer, with a global token of its environment. */
+/**
+ * Sends a chat with a unique prompt, which no cache holds, to a node or the balancer. It uses the global token of the node's environment.
+ */
 export function chatOn(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOptions = {}): Promise<Reply> {
   const { id, model } = usualProvider(lab);
   const token = node === lab.staging ? lab.token(lab.spec.stagingIdentity.id) : lab.internals.secrets.own;
@@ -35,7 +37,7 @@ export function chatOn(lab: Lab, node: Pick<LabNode, 'url'>, options: ChatOption
   });
 }
 
-/** Status and the beginning of what was answered, for a person. */
+/** Formats a response as its status and the start of its body. */
 export function inShort({ status, text }: Reply): string {
   return `${status} ${text.slice(0, 120)}`;
 }

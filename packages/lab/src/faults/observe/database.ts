@@ -4,13 +4,13 @@ import type { LabNode } from '../../lab-parts.js';
 import { probeAsUser } from './chat.js';
 import { watchMysql } from './mysql-log.js';
 
-/** Accounts with which a node talked to the declared MySQL server while it had to look a token up. */
+/** Makes a node look up a token, and returns the accounts with which it queried the shared MySQL meanwhile. */
 export async function accountsSeen(lab: Lab, node: LabNode): Promise<readonly string[]> {
   const statements = await watchMysql(lab.mysql, () => probeAsUser(lab, node));
   return [...new Set(statements.filter(({ host }) => host === node.spec.host).map(({ account }) => account))];
 }
 
-/** The file a node without MySQL serves from. */
+/** Returns the path of the SQLite file that a node uses when it has no MySQL. */
 export function sqliteFile(node: LabNode): string {
   return path.join(node.home, '.aisbf', 'aisbf.db');
 }

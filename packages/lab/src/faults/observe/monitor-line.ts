@@ -1,31 +1,31 @@
-/** A command as Redis got it. */
+/** A command that Redis received, as MONITOR reports it. */
 export interface RedisCommand {
-  /** Address it came from: a node's wire dials from one of its own. `lua` for what a script did. */
+  /** The client's address, or `lua` for a script. Each node of the lab connects from a different address. */
   readonly host: string;
-  /** Upper case, e.g. `SETEX`. */
+  /** The command's name in upper case, e.g. `SETEX`. */
   readonly command: string;
-  /** Empty for a command of none. */
+  /** The first argument, or an empty string if there is none. */
   readonly key: string;
 }
 
 const LINE = /^\+\d+\.\d+ \[\d+ (?<source>[^\]]+(?:\]:\d+)?)\] (?<words>".*")$/;
 const WORD = /"((?:[^"\\]|\\.)*)"/g;
 const ESCAPE = /\\(?:x([0-9a-f]{2})|(.))/g;
-const NAMED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
+const NAMED_ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 
 /**
- * A line of what MONITOR tells, e.g. `+1339518083.107412 [0 127.0.0.1:60866] "setex" "a:b" "10" "{\"c\":1}"`; nothing if it is none.
- * Words are escaped as by Redis's `sdscatrepr`: bytes that are not printable ASCII as `\xHH`, here one character each.
+ * Parses a line of MONITOR output, e.g. `+1339518083.107412 [0 127.0.0.1:60866] "setex" "a:b" "10" "{\"c\":1}"`.
+ * Returns undefined for any other line. Redis's `sdscatrepr` escapes unprintable bytes as `\xHH`; each becomes 1 character.
  */
 export function monitorLine(line: string): RedisCommand | undefined {
   const { source, words } = LINE.exec(line)?.groups ?? {};
   if (source === undefined || words === undefined) return undefined;
-  const [command = '', key = ''] = [...words.matchAll(WORD)].map(([, word = '']) => unescaped(word));
+  const [command = '', key = ''] = [...words.matchAll(WORD)].map(([, word = '']) => unescapeWord(word));
   return { host: source.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''), command: command.toUpperCase(), key };
 }
 
-function unescaped(word: string): string {
+function unescapeWord(word: string): string {
   return word.replace(ESCAPE, (_all, hex: string | undefined, named: string) =>
-    hex === undefined ? (NAMED[named] ?? named) : String.fromCharCode(Number.parseInt(hex, 16)),
+    hex === undefined ? (NAMED_ESCAPES[named] ?? named) : String.fromCharCode(Number.parseInt(hex, 16)),
   );
 }

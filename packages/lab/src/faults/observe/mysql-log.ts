@@ -2,17 +2,15 @@ import type { Mariadb } from '../../stores/mariadb.js';
 
 /** One line of MySQL's general log. */
 export interface Statement {
-  /** Account that sent it. */
+  /** The account that sent the statement. */
   readonly account: string;
-  /** Address it came from: a node's wire dials from one of its own. */
+  /** The client's address. Each node of the lab connects from a different one. */
   readonly host: string;
-  /** What it said. */
+  /** The SQL text. */
   readonly said: string;
 }
 
-/**
- * What MySQL itself writes down about who talks to it while `during` runs: its general log, switched on for that time only.
- */
+/** Returns the statements that MySQL receives while `during` runs. It enables the general log for that time only. */
 export async function watchMysql(server: Mariadb, during: () => Promise<unknown>): Promise<readonly Statement[]> {
   await server.root("SET GLOBAL log_output = 'TABLE'");
   await server.root('TRUNCATE TABLE mysql.general_log');
@@ -28,9 +26,9 @@ export async function watchMysql(server: Mariadb, during: () => Promise<unknown>
   return rows.flatMap(({ who, said }) => toStatement(String(who ?? ''), String(said ?? '')));
 }
 
-/** `name[name] @  [127.0.1.2]`; a connection being made has its account in the second place only. */
-function toStatement(who: string, said: string): Statement[] {
-  const match = /^(.*)\[(.*)\] @ .*\[(.*)\]/.exec(who);
+/** Parses a `user_host` value such as `name[name] @  [127.0.1.2]`. During a login, the account appears only in the brackets. */
+function toStatement(userHost: string, said: string): Statement[] {
+  const match = /^(.*)\[(.*)\] @ .*\[(.*)\]/.exec(userHost);
   const [, , account, host] = match ?? [];
   return account === undefined || host === undefined ? [] : [{ account, host, said }];
 }

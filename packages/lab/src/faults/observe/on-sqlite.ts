@@ -4,17 +4,17 @@ import type { LabNode } from '../../lab-parts.js';
 import { accountsSeen, sqliteFile } from './database.js';
 import { fileExists } from './files.js';
 
-/** Whether a node serves from a file of its own: MySQL does not hear of it, and the file is there. */
+/** Proves that a node uses SQLite: it sends nothing to MySQL during a token lookup, and its database file exists. */
 export async function servesFromFile(lab: Lab, node: LabNode): Promise<Proof> {
   const accounts = await accountsSeen(lab, node);
-  const file = await fileExists(sqliteFile(node));
+  const hasFile = await fileExists(sqliteFile(node));
   return {
-    inForce: accounts.length === 0 && file,
-    seen: `${node.spec.id}: MySQL ${accounts.length === 0 ? 'hears nothing of it' : `hears it as ${accounts.join(', ')}`}; aisbf.db ${file ? 'is' : 'is not'} in its HOME`,
+    inForce: accounts.length === 0 && hasFile,
+    seen: `${node.spec.id}: MySQL ${accounts.length === 0 ? 'logs no statement from it' : `logs it as ${accounts.join(', ')}`}; aisbf.db ${hasFile ? 'is' : 'is not'} in its HOME`,
   };
 }
 
-/** Takes the file away with its log and lock. The node must not run on it any more. */
+/** Deletes a node's SQLite file with its log and lock files. The node must have stopped using it. */
 export async function removeFile(node: LabNode): Promise<void> {
   const file = sqliteFile(node);
   await Promise.all(['', '-wal', '-shm', '.lock'].map((suffix) => rm(`${file}${suffix}`, { force: true, recursive: true })));

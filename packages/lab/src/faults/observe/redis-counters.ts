@@ -1,8 +1,12 @@
 import type { Lab } from '../../lab.js';
 
-/** A number that Redis counts about itself: `flushdb` and `client|pause` are commands sent, `OOM` and `READONLY` errors returned. */
+/**
+ * Reads a counter from Redis's INFO: the calls of a command (`commandstats`, e.g. `flushdb`) or the count of an error (`errorstats`, e.g.
+ * `OOM`).
+ */
 export async function countedByRedis(lab: Lab, section: 'commandstats' | 'errorstats', name: string): Promise<number> {
   const info = String(await lab.redis.command('INFO', section));
-  const line = info.split(/\r?\n/).find((one) => one.startsWith(`${section === 'commandstats' ? 'cmdstat' : 'errorstat'}_${name}:`));
+  const prefix = section === 'commandstats' ? 'cmdstat' : 'errorstat';
+  const line = info.split(/\r?\n/).find((text) => text.startsWith(`${prefix}_${name}:`));
   return Number(/(?:calls|count)=(\d+)/.exec(line ?? '')?.[1] ?? 0);
 }

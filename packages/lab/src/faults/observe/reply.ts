@@ -1,16 +1,16 @@
 import { type Reply, send } from '../../send.js';
 
-/** What a URL answers within that time; undefined where nothing came. */
+/** Sends a GET request. Returns undefined if it fails or times out. */
 export async function replyWithin(url: string, timeoutMs: number): Promise<Reply | undefined> {
   return send(url, { timeoutMs }).catch(() => undefined);
 }
 
-/** Longer than any delay of a fault. */
+/** This is longer than any delay that a fault adds. */
 const TIMEOUT_MS = 30_000;
 
-/** Milliseconds until `GET /` gets a response on a connection of its own. */
+/** Returns how many milliseconds `GET /` takes on a new connection. */
 export async function rootMs(url: string): Promise<number> {
-  const from = performance.now();
+  const startMs = performance.now();
   await replyWithin(`${url}/`, TIMEOUT_MS);
-  return Math.round(performance.now() - from);
+  return Math.round(performance.now() - startMs);
 }

@@ -2,20 +2,20 @@ import { connect } from 'node:net';
 import type { Endpoint } from '../../net/endpoint.js';
 
 /**
- * Whether a server that listens there says anything within that time.
+ * Connects to a server and returns whether it sends any data before the timeout.
  *
- * @param words what it is told first; left out: nothing, for servers that begin by themselves
+ * @param request is sent first. Omit it for servers that begin with a greeting, such as MySQL.
  */
-export function speaks({ host, port }: Endpoint, timeoutMs: number, words = ''): Promise<boolean> {
+export function speaks({ host, port }: Endpoint, timeoutMs: number, request = ''): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
-    const done = (is: boolean): void => {
+    const finish = (hasData: boolean): void => {
       socket.destroy();
-      resolve(is);
+      resolve(hasData);
     };
-    socket.once('connect', () => socket.write(words));
-    socket.once('data', () => done(true));
-    socket.once('error', () => done(false));
-    socket.once('timeout', () => done(false));
+    socket.once('connect', () => socket.write(request));
+    socket.once('data', () => finish(true));
+    socket.once('error', () => finish(false));
+    socket.once('timeout', () => finish(false));
   });
 }

@@ -4,14 +4,14 @@ import type { Lab } from '../../lab.js';
 
 const TIMEOUT_MS = 10_000;
 
-/** The provider that all kinds of nodes stream from. */
+/** Returns a model of the provider type `kilo`, from which both fake and released nodes can stream. */
 function streamedModel(lab: Lab): string {
   const found = lab.spec.providers.find(({ type }) => type === 'kilo');
   if (found === undefined) throw new Error('Failed to request a stream: the lab has no provider of type kilo. Please report this.');
   return `${found.id}/${found.model}`;
 }
 
-/** One streamed completion with the global token: the pieces in which its body came. */
+/** Requests a streamed chat with the lab's global token, and returns the chunks in which the body arrived. */
 export async function streamFrom(lab: Lab, url: string): Promise<readonly string[]> {
   const dispatcher = new Agent({ pipelining: 0, connectTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS, bodyTimeout: TIMEOUT_MS });
   try {
@@ -24,16 +24,16 @@ export async function streamFrom(lab: Lab, url: string): Promise<readonly string
       },
       body: JSON.stringify({ model: streamedModel(lab), stream: true, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] }),
     });
-    const pieces: string[] = [];
-    for await (const piece of response.body) pieces.push(String(piece));
-    return pieces;
+    const chunks: string[] = [];
+    for await (const chunk of response.body) chunks.push(String(chunk));
+    return chunks;
   } finally {
     await dispatcher.close();
   }
 }
 
-/** In how many pieces the body of a streamed completion came. */
+/** Requests a streamed chat and counts its chunks. */
 export const piecesOfStream = async (lab: Lab, url: string): Promise<number> => (await streamFrom(lab, url)).length;
 
-/** Whether a streamed completion came to its end. */
+/** Requests a streamed chat and returns whether it reached its end marker. */
 export const isWholeStream = async (lab: Lab, url: string): Promise<boolean> => (await streamFrom(lab, url)).join('').includes('[DONE]');

@@ -1,24 +1,24 @@
 import { connect } from 'node:net';
 import type { Endpoint } from '../../net/endpoint.js';
 
-/** `closed`: refused, or nobody has that address; `silent`: neither yes nor no came in time. */
+/** `closed` means that the connection was refused or the host is unreachable. `silent` means that the attempt timed out. */
 export type Knock = 'open' | 'closed' | 'silent';
 
-/** A bare TCP connection, nothing sent. */
+/** Opens a TCP connection, sends nothing, and returns the state of the port. */
 export function probeReachability({ host, port }: Endpoint, timeoutMs = 2000): Promise<Knock> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
-    const done = (response: Knock): void => {
+    const finish = (state: Knock): void => {
       socket.destroy();
-      resolve(response);
+      resolve(state);
     };
-    socket.once('connect', () => done('open'));
-    socket.once('error', () => done('closed'));
-    socket.once('timeout', () => done('silent'));
+    socket.once('connect', () => finish('open'));
+    socket.once('error', () => finish('closed'));
+    socket.once('timeout', () => finish('silent'));
   });
 }
 
-/** Whether somebody listens there. */
-export async function listens(at: Endpoint): Promise<boolean> {
-  return (await probeReachability(at)) === 'open';
+/** Returns whether the port accepts connections. */
+export async function listens(endpoint: Endpoint): Promise<boolean> {
+  return (await probeReachability(endpoint)) === 'open';
 }

@@ -1,16 +1,16 @@
 import type { Lab } from '../../lab.js';
 import { send } from '../../send.js';
 
-/** Stands for a request that got no answer at all, among the statuses of those that failed. */
-const NO_ANSWER = 599;
+/** This pseudo status marks a request without a response, so that callers count it among the 5xx failures. */
+const NO_RESPONSE_STATUS = 599;
 
-/** `GET /` through the balancer, often enough that a round robin reaches everybody twice; statuses, in order. */
+/** Sends `GET /` through the balancer until round-robin has reached every upstream twice. Returns the statuses in order. */
 export async function throughBalancer(lab: Lab): Promise<readonly number[]> {
   const statuses: number[] = [];
-  for (let turn = 0; turn < 2 * lab.balancer.upstreams.current().length; turn += 1) {
+  for (let sent = 0; sent < 2 * lab.balancer.upstreams.current().length; sent += 1) {
     const response = send(`${lab.balancer.url}/`).then(({ status }) => status);
-    // A node that just lost its network is looked for, in silence, until the kernel has forgotten where it was.
-    statuses.push(await response.catch(() => NO_ANSWER));
+    // A request to a node that has just lost its network times out, until the kernel has dropped the node's cached address.
+    statuses.push(await response.catch(() => NO_RESPONSE_STATUS));
   }
   return statuses;
 }

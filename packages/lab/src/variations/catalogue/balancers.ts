@@ -11,6 +11,10 @@ import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
 
+/**
+ * Healthy clusters whose entry is a real balancer instead of the lab's own. The diagnosis must report nothing for them, except the warning
+ * that `says` names. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ */
 export const balancers: VariationGroup = {
   title: 'Real balancers',
   variations: [
@@ -44,7 +48,7 @@ export const balancers: VariationGroup = {
     }),
     behind('nginx', {
       id: 'nginx-tls',
-      title: "nginx ends TLS with a certificate of the company's authority and offers HTTP/2",
+      title: "nginx terminates TLS with a certificate of the company's CA and offers HTTP/2",
       ranges: { daysLeft: [20, 80] },
       config: nginxWithTls,
       entry: (usual, site) => ({ ...usual, url: usual.url.replace('http:', 'https:'), tls: { ca: authorityFile(site) } }),

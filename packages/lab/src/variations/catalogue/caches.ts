@@ -5,9 +5,12 @@ import { OF_CACHED_RESPONSES } from '../fault-families.js';
 import { noResponseInRedis } from '../proofs/stores.js';
 import type { VariationGroup } from '../variation.js';
 
-const ELSEWHERE = { masks: OF_CACHED_RESPONSES, proof: noResponseInRedis } as const;
-const UNDECLARED = { ...ELSEWHERE, says: 'no-node-uses-the-cache', sameAs: ['node-memory-cache'] } as const;
+/** These fields apply to every variation that caches no response in the declared Redis. */
+const NOT_IN_SHARED_REDIS = { masks: OF_CACHED_RESPONSES, proof: noResponseInRedis } as const;
+/** If the cluster file does not declare that, the diagnosis must give the warning that `says` names. */
+const UNDECLARED = { ...NOT_IN_SHARED_REDIS, says: 'no-node-uses-the-cache', sameAs: ['node-memory-cache'] } as const;
 
+/** Healthy clusters whose response cache is disabled, short-lived or outside the shared Redis. See ../variation.ts for the fields. */
 export const caches: VariationGroup = {
   title: 'The response cache is off, or elsewhere',
   variations: [
@@ -18,7 +21,7 @@ export const caches: VariationGroup = {
       apply: (site) => configureResponseCache(site, { enabled: false }),
     },
     {
-      ...ELSEWHERE,
+      ...NOT_IN_SHARED_REDIS,
       id: 'cache-off-declared',
       title: 'the response cache is off, declared with `responseCache: false`',
       apply(site) {
@@ -33,7 +36,7 @@ export const caches: VariationGroup = {
       apply: (site) => configureResponseCache(site, { backend: 'memory' }),
     },
     {
-      ...ELSEWHERE,
+      ...NOT_IN_SHARED_REDIS,
       id: 'cache-in-memory-declared',
       title: 'each node caches responses in memory, declared with `responseCache: false`',
       apply(site) {
@@ -63,7 +66,7 @@ export const caches: VariationGroup = {
         async run({ lab, drawn }) {
           const [key] = await keysWrittenBy(lab, lab.node('aisbf-1'));
           const ttl = key === undefined ? Number.NaN : Number(await lab.redis.command('TTL', key));
-          // -1: it never expires; -2: it has expired already.
+          // Redis returns -1 for a key that never expires, and -2 for one that has already expired.
           return { inForce: ttl !== -1 && ttl <= drawn('seconds'), seen: `its TTL is ${ttl}` };
         },
       },

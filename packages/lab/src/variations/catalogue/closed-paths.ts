@@ -9,16 +9,20 @@ import { nginx, PASS } from '../proxies/nginx.js';
 import { traefik } from '../proxies/traefik.js';
 import type { VariationGroup } from '../variation.js';
 
-const API = `location /api/ { ${PASS} }`;
+const API_LOCATION = `location /api/ { ${PASS} }`;
 const HOME_PAGE = `default_type text/html; return 200 '<!doctype html><title>Example Ltd</title>';`;
 
+/**
+ * Healthy clusters whose balancer blocks, redirects or replaces paths that applications do not use. The diagnosis must not report those
+ * paths as failures. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ */
 export const closedPaths: VariationGroup = {
   title: 'Only what applications use is open',
   variations: [
     behind('nginx', {
       id: 'api-only',
       title: 'only `/api/` is exposed',
-      config: () => nginx({ locations: `${API} location / { return 404; }` }),
+      config: () => nginx({ locations: `${API_LOCATION} location / { return 404; }` }),
       proof: entryResponds({ path: '/', status: 404 }),
     }),
     behind('traefik', {
@@ -42,7 +46,7 @@ export const closedPaths: VariationGroup = {
     behind('nginx', {
       id: 'single-page-app',
       title: 'every path outside `/api/` returns the page of a web application',
-      config: () => nginx({ locations: `${API} location / { ${HOME_PAGE} }` }),
+      config: () => nginx({ locations: `${API_LOCATION} location / { ${HOME_PAGE} }` }),
       proof: entryResponds({ path: '/health', withoutToken: true, status: 200, has: 'Example Ltd' }),
     }),
     behind('caddy', {
@@ -66,7 +70,7 @@ export const closedPaths: VariationGroup = {
     behind('nginx', {
       id: 'other-paths-dropped',
       title: 'nginx closes the connection for every path outside `/api/` (444)',
-      config: () => nginx({ locations: `${API} location / { return 444; }` }),
+      config: () => nginx({ locations: `${API_LOCATION} location / { return 444; }` }),
       excludes: BEFORE_ENTRY,
       proof: {
         text: '`GET /` gets no response at the entry',

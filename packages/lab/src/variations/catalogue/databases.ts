@@ -9,7 +9,7 @@ import { startProxy, upstreamAt } from '../proxies/start-proxy.js';
 import type { Site, VariationGroup } from '../variation.js';
 import { proxysql } from './proxysql.js';
 
-/** Sets variables of the server, for connections from now on. */
+/** Sets global MySQL variables, which apply to new connections. The revert resets them to their defaults. */
 function setGlobal(site: Site, values: Readonly<Record<string, string | number>>): Promise<void> {
   const statement = (settingOf: (name: string) => unknown) =>
     Object.keys(values)
@@ -22,7 +22,10 @@ function setGlobal(site: Site, values: Readonly<Record<string, string | number>>
   );
 }
 
-/** A zone whose clocks were just put back, so that the present local time occurs twice. The server keeps zones by name: each has a new one. */
+/**
+ * Switches MySQL to a time zone whose clocks were just put back, so that the current local time occurs twice. The server caches zones by
+ * name, so each call uses a new name.
+ */
 async function endSummerTime(site: Site): Promise<void> {
   const now = Math.floor(Date.now() / 1000);
   await site.lab.mysql.script(`USE mysql;
@@ -34,7 +37,7 @@ async function endSummerTime(site: Site): Promise<void> {
   await setGlobal(site, { time_zone: `'Lab/${now}'` });
 }
 
-const GALERA = [
+const GALERA_ARGS = [
   '--wsrep-on=ON',
   `--wsrep-provider=${GALERA_LIBRARY}`,
   '--wsrep-cluster-address=gcomm://',
@@ -44,6 +47,9 @@ const GALERA = [
   '--innodb-autoinc-lock-mode=2',
 ];
 
+/**
+ * Healthy clusters with another database server, proxy or setting. The diagnosis must report nothing. See ../variation.ts for the fields.
+ */
 export const databases: VariationGroup = {
   title: 'Databases',
   variations: [
@@ -60,7 +66,7 @@ export const databases: VariationGroup = {
       id: 'galera',
       title: 'the database is a Galera cluster of one member',
       needs: ['galera'],
-      ownLab: { mysql: { args: GALERA } },
+      ownLab: { mysql: { args: GALERA_ARGS } },
       // Galera ends the transaction that a schema change would wait for.
       masks: ['mysql-table-locked'],
       proof: databaseConfirms('@@wsrep_on'),
@@ -69,7 +75,7 @@ export const databases: VariationGroup = {
       id: 'database-behind-proxy',
       title: 'nodes reach the database through HAProxy, so all come from one address',
       needs: ['haproxy'],
-      // Their proofs know a node by its address.
+      // The proofs of these faults identify a node by its address.
       excludes: ['node-on-other-database', 'node-keeps-tokens', 'node-keeps-user-config'],
       async apply(site) {
         const { mysql, nodes } = site.lab;
@@ -111,7 +117,7 @@ export const databases: VariationGroup = {
     },
     {
       id: 'summer-time-ends',
-      title: 'for the database it is the hour that occurs twice',
+      title: 'daylight saving time has just ended for the database, so the current hour occurs twice',
       ranges: { minutesAgo: [5, 40] },
       apply: endSummerTime,
       proof: databaseConfirms('UNIX_TIMESTAMP() - UNIX_TIMESTAMP(CONCAT(NOW())) = 3600'),
@@ -127,7 +133,7 @@ export const databases: VariationGroup = {
       title: 'the database closes idle connections within seconds',
       unsteady: true,
       ranges: { seconds: [3, 12] },
-      // These hold idle connections.
+      // These faults depend on idle connections staying open.
       masks: ['mysql-connection-limit', 'nodes-account-connection-limit', 'mysql-table-locked'],
       apply: (site) => setGlobal(site, { wait_timeout: site.drawn('seconds') }),
       proof: databaseConfirms('@@global.wait_timeout <= 12'),

@@ -10,7 +10,7 @@ import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
 
-const EDGE = haproxy({
+const HAPROXY_EDGE_CONFIG = haproxy({
   sections: ['cache pages', 'total-max-size 200', 'max-object-size 10485760', 'max-age 3600', 'process-vary on'].join('\n  '),
   frontend: [
     'option http-ignore-probes',
@@ -25,6 +25,10 @@ const EDGE = haproxy({
   parameters: ({ name }) => `cookie ${name} maxconn 100 check inter 1s`,
 });
 
+/**
+ * Healthy clusters whose balancer follows an example from its own documentation (`source`). The diagnosis must report nothing, except the
+ * warning that `maySay` allows. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ */
 export const documented: VariationGroup = {
   title: "Further examples of the balancers' documentation",
   variations: [
@@ -33,7 +37,7 @@ export const documented: VariationGroup = {
       title: 'HAProxy at the edge, without TLS: cache, compression, cookies, health checks, nodes at random',
       source: HAPROXY_EXAMPLE,
       unsteady: true,
-      config: () => EDGE,
+      config: () => HAPROXY_EDGE_CONFIG,
       proof: entryResponds({ path: '/', status: 200, has: 'set-cookie: node=' }),
     }),
     behind('apache', {
@@ -42,7 +46,7 @@ export const documented: VariationGroup = {
       source: APACHE_EXAMPLE,
       unsteady: true,
       config: () => apache({ pass: 'lbmethod=bytraffic', parameters: ({ isLast }) => (isLast ? 'loadfactor=3' : '') }),
-      // After a large request a node gets nothing until the others have caught up.
+      // After a large request, a node gets no traffic until the others have caught up.
       maySay: 'balancer-misses-node',
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
@@ -76,8 +80,8 @@ export const documented: VariationGroup = {
       title: 'nginx checks each token by a subrequest, and rejects all that it does not know',
       source: 'https://nginx.org/en/docs/http/ngx_http_auth_request_module.html',
       config: ({ lab }) => {
-        const known = [lab.internals.secrets.own, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
-        const auth = `location = /auth { internal; if ($http_authorization !~ "^Bearer (${known})$") { return 401; } return 204; }`;
+        const knownTokens = [lab.internals.secrets.own, ...lab.spec.identities.map(({ id }) => lab.token(id))].join('|');
+        const auth = `location = /auth { internal; if ($http_authorization !~ "^Bearer (${knownTokens})$") { return 401; } return 204; }`;
         return nginx({ locations: `location / { auth_request /auth; ${PASS} } ${auth}` });
       },
       excludes: BEFORE_ENTRY,

@@ -6,21 +6,26 @@ import { nginx, PASS } from '../proxies/nginx.js';
 import { traefik } from '../proxies/traefik.js';
 import type { VariationGroup } from '../variation.js';
 
-/** The proofs of faults in front of the entry would set these guards off. */
-const COUNTING = { counts: true, unsteady: true, sameAs: ['balancer-rate-limits'], excludes: BEFORE_ENTRY } as const;
+/** These fields apply to guards that count requests. They exclude faults in front of the entry, whose proofs would trigger the guard. */
+const COUNTING_GUARD = { counts: true, unsteady: true, sameAs: ['balancer-rate-limits'], excludes: BEFORE_ENTRY } as const;
 
-const tracked = (counter: string, status: number, limit: number): readonly string[] => [
+/** Returns HAProxy rules that reject a client with `status` once its `counter` exceeds `limit` within 10 s. */
+const haproxyLimitRules = (counter: string, status: number, limit: number): readonly string[] => [
   `stick-table type ip size 1k expire 30s store ${counter}(10s)`,
   'http-request track-sc0 src',
   `http-request deny deny_status ${status} if { sc_${counter}(0) gt ${limit} }`,
 ];
 
-const limitRequests = (limit: number, more: string) =>
+const nginxWithRateLimit = (limit: number, extraDirectives: string) =>
   nginx({
     http: `limit_req_zone $binary_remote_addr zone=clients:1m rate=${Math.round(limit / 2)}r/s;`,
-    server: `limit_req zone=clients burst=${limit} nodelay; ${more}`,
+    server: `limit_req zone=clients burst=${limit} nodelay; ${extraDirectives}`,
   });
 
+/**
+ * Healthy clusters behind a firewall rule or rate limit (a "guard") that applications pass but the checker may trigger. The diagnosis must
+ * not report the guard as an outage. `proof` shows that it is active. The other fields are described in ../variation.ts.
+ */
 export const guards: VariationGroup = {
   title: 'Guards that let applications pass',
   variations: [
@@ -33,7 +38,7 @@ export const guards: VariationGroup = {
     }),
     behind('haproxy', {
       id: 'user-agent-blocklist',
-      title: 'a firewall rejects what calls itself a bot, a check or a scanner',
+      title: 'a firewall rejects user agents that look like a bot, a check or a scanner',
       config: () => haproxy({ frontend: ['http-request deny if { req.fhdr(user-agent) -m sub -i bot check scan curl }'] }),
       proof: entryResponds({ path: '/', headers: { 'user-agent': 'link-checker' }, status: 403 }),
     }),
@@ -44,23 +49,23 @@ export const guards: VariationGroup = {
       proof: entryResponds({ path: '/', withoutToken: true, status: 401 }),
     }),
     behind('nginx', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'rate-limit-429',
       title: '`limit_req` allows a burst of `limit` requests and half as many a second, then returns 429',
       ranges: { limit: [20, 80] },
-      config: ({ drawn }) => limitRequests(drawn('limit'), 'limit_req_status 429;'),
+      config: ({ drawn }) => nginxWithRateLimit(drawn('limit'), 'limit_req_status 429;'),
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
     behind('nginx', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'rate-limit-503',
       title: "`limit_req` with nginx's default status, 503",
       ranges: { limit: [20, 80] },
-      config: ({ drawn }) => limitRequests(drawn('limit'), ''),
+      config: ({ drawn }) => nginxWithRateLimit(drawn('limit'), ''),
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
     behind('traefik', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'rate-limit-retry-after',
       title: 'Traefik limits the rate of each client and sends `Retry-After`',
       ranges: { limit: [20, 80] },
@@ -69,16 +74,16 @@ export const guards: VariationGroup = {
       proof: rejectsBeyondLimit(429, 'requests', '/'),
     }),
     behind('haproxy', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'password-guessing-guard',
       title: 'HAProxy bans a client that causes more than `limit` client errors in 10 s',
       maySay: 'client-refused',
       ranges: { limit: [10, 40] },
-      config: ({ drawn }) => haproxy({ frontend: tracked('http_err_rate', 429, drawn('limit')) }),
+      config: ({ drawn }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, drawn('limit')) }),
       proof: rejectsBeyondLimit(429, 'wrong tokens', '/health', { token: 'wrong' }),
     }),
     behind('nginx', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'rate-limit-queues',
       title: '`limit_req` without `nodelay` delays what exceeds `limit` requests a second',
       ranges: { limit: [5, 20] },
@@ -90,7 +95,7 @@ export const guards: VariationGroup = {
       proof: rejectsBeyondLimit(503, 'requests', '/'),
     }),
     behind('nginx', {
-      ...COUNTING,
+      ...COUNTING_GUARD,
       id: 'connection-limit',
       title: '`limit_conn` allows each client `limit` requests at once',
       ranges: { limit: [2, 4] },

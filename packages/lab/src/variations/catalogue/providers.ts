@@ -2,82 +2,86 @@ import type { Dialect } from 'fake-aisbf/upstreams';
 import { chatHas } from '../proofs/responses.js';
 import type { Site, VariationGroup } from '../variation.js';
 
-/** Every provider responds in that dialect, as far as its protocol has it. */
-const speaking =
+/** Returns an `apply` hook that makes every fake provider use that response format, as far as its protocol supports it. */
+const useDialect =
   (dialect: Dialect) =>
   async ({ lab, onRevert }: Site): Promise<void> => {
     await lab.upstreams.speak(dialect);
     onRevert(() => lab.upstreams.speak('plain'));
   };
 
+/**
+ * Healthy clusters whose providers return unusual but valid responses. The diagnosis must accept them all. `proof` shows that such a
+ * response reaches the client. The other fields are described in ../variation.ts.
+ */
 export const providers: VariationGroup = {
-  title: 'A good response has many forms',
+  title: 'Unusual but valid responses',
   variations: [
     {
       id: 'reasoning-model',
       title: 'a model spends all its tokens on reasoning: `content: null`, `finish_reason: length`',
-      apply: speaking('reasoning'),
+      apply: useDialect('reasoning'),
       proof: chatHas('`reasoning_content`', /"reasoning_content"/),
     },
     {
       id: 'hidden-reasoning',
       title: 'models reason without showing it and reach their limit: the text is empty',
-      apply: speaking('empty'),
+      apply: useDialect('empty'),
       proof: chatHas('an empty `content`', /"content": ?""/),
     },
     {
       id: 'think-tags',
       title: 'models begin their text with `<think>`, in several scripts',
-      apply: speaking('think-tags'),
+      apply: useDialect('think-tags'),
       proof: chatHas('`<think>`', /<think>/, { provider: 'alpha' }),
     },
     {
       id: 'tool-calls',
       title: 'a model calls a tool: `content: null`',
-      apply: speaking('tool-calls'),
+      apply: useDialect('tool-calls'),
       proof: chatHas('a call of a tool', /"tool_calls": ?\[/),
     },
     {
       id: 'model-refuses',
       title: 'a model declines: `content: null` beside `refusal`',
-      apply: speaking('refusal'),
+      apply: useDialect('refusal'),
       proof: chatHas('a `refusal`', /"refusal": ?"/),
     },
     {
       id: 'no-usage',
       title: 'providers report no usage',
-      apply: speaking('no-usage'),
+      apply: useDialect('no-usage'),
       masks: ['provider-too-expensive'],
       proof: chatHas('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),
     },
     {
       id: 'fractional-usage',
       title: 'a provider counts fractions of tokens',
-      apply: speaking('fractional-usage'),
+      apply: useDialect('fractional-usage'),
       proof: chatHas('a fraction in `usage`', /"total_tokens": ?\d+\.5/),
     },
     {
       id: 'azure-chunks',
       title: 'streams begin with a chunk of filter results that has an empty `id` and no choice',
-      apply: speaking('azure'),
+      apply: useDialect('azure'),
       proof: chatHas('an empty `id`', /"id": ?""/, { stream: true }),
     },
     {
       id: 'aggregator',
       title: 'a provider names another model, adds costs and comments, and sends usage in a last chunk without a choice',
-      apply: speaking('aggregator'),
+      apply: useDialect('aggregator'),
       proof: chatHas('a chunk without a choice', /"choices": ?\[\]/, { stream: true }),
     },
     {
       id: 'constant-id',
       title: 'a local server gives every completion the same `id`',
-      apply: speaking('constant-id'),
+      apply: useDialect('constant-id'),
       proof: chatHas('that `id`', /"chatcmpl-local"/),
     },
     {
       id: 'stream-in-one-piece',
       title: 'a provider sends a whole stream at once',
-      apply: speaking('one-piece'),
+      apply: useDialect('one-piece'),
       masks: ['balancer-buffers-streams', 'node-buffers-streams'],
       proof: chatHas('all text in one chunk', /hello from beta/, { stream: true }),
     },

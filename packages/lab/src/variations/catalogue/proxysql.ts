@@ -5,6 +5,10 @@ import { LOCKED_TO_HOSTGROUP, startProxysqlStandIn } from '../../net/proxysql-st
 import { declare } from '../changes.js';
 import type { Variation } from '../variation.js';
 
+/**
+ * A healthy cluster whose MySQL the checker reaches through ProxySQL. ProxySQL locks a connection to its host group after a `SET` that it
+ * does not track, and then fails queries that are routed to another group. A stand-in on a Unix socket imitates only this behaviour.
+ */
 export const proxysql: Variation = {
   id: 'proxysql-read-write-split',
   title: 'the accounts of the cluster file reach the database through a stand-in for ProxySQL, with a rule that sends `SELECT` to readers',

@@ -3,13 +3,17 @@ import { declareRedis } from '../changes.js';
 import { redisReplies } from '../proofs/stores.js';
 import type { Site, VariationGroup } from '../variation.js';
 
-/** Keys of others, which never expire. */
+/** Adds keys that belong to another application and never expire. Their number comes from the range `keys`. */
 async function addKeys({ lab, drawn, onRevert }: Site, prefix: string): Promise<void> {
   const keys = range(drawn('keys')).map((index) => `${prefix}${index}`);
   await lab.redis.command('MSET', ...keys.flatMap((key) => [key, 'foreign']));
   onRevert(() => lab.redis.command('DEL', ...keys));
 }
 
+/**
+ * Healthy clusters with another Redis server or setting. The diagnosis must report nothing, except the warning that `maySay` allows.
+ * `ownLab` holds options that the lab must be started with. The other fields are described in ../variation.ts.
+ */
 export const redisServers: VariationGroup = {
   title: 'Redis servers',
   variations: [
@@ -41,7 +45,7 @@ export const redisServers: VariationGroup = {
         const { redis } = site.lab;
         await redis.command(...'ACL SETUSER reader on nopass ~* +@read +@connection +info +time'.split(' '));
         site.onRevert(() => redis.command('ACL', 'DELUSER', 'reader'));
-        // The account takes any password, and a cluster file takes only a variable as one.
+        // A cluster file accepts a password only as a variable. Any variable works, because this account accepts every password.
         declareRedis(site, { url: `redis://reader:\${AISBF_DASHBOARD_PASSWORD}@${redis.endpoint.host}:${redis.endpoint.port}/0` });
       },
       proof: redisReplies('ACL USERS', 'reader'),

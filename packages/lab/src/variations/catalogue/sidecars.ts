@@ -8,37 +8,41 @@ import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy
 import { authorityFile, nginxWithTls } from '../proxies/tls.js';
 import type { Site, VariationGroup } from '../variation.js';
 
-/** Clients reach each node through a proxy of its own. */
+/** Starts a proxy in front of each node, and points the cluster file at it. */
 async function startSidecars(site: Site, config: ProxyConfig, scheme = 'http'): Promise<void> {
   for (const node of site.lab.nodes) {
     const { address } = await startProxy(site, config, [upstreamAt(node.spec.name, node.wires.client.port)]);
-    declareNodes(site, (one) => (one === node ? { url: `${scheme}://${address}` } : {}));
+    declareNodes(site, (candidate) => (candidate === node ? { url: `${scheme}://${address}` } : {}));
   }
 }
 
-const OF_NGINX = { needs: ['nginx'], excludes: AT_NODE_ADDRESSES } as const;
-const OWN_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
+const NGINX_SIDECAR = { needs: ['nginx'], excludes: AT_NODE_ADDRESSES } as const;
+const NGINX_SERVING_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
 const ERROR_PAGES = `proxy_intercept_errors on; error_page 404 500 502 503 504 /sorry;
   location = /sorry { internal; default_type text/html; return 200 '<h1>Sorry</h1>'; }`;
 const OPEN_HEALTH = { path: '/health', withoutToken: true, status: 200 } as const;
 
+/**
+ * Healthy clusters in which a proxy handles some paths itself, so the response on one path says nothing about the node's other paths.
+ * `says` names the one warning that the diagnosis must give. The other fields are described in ../variation.ts.
+ */
 export const sidecars: VariationGroup = {
-  title: 'One path does not stand for all',
+  title: 'Proxies that handle some paths themselves',
   variations: [
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-health',
       title: 'a sidecar of each node responds to `/health` itself',
-      apply: (site) => startSidecars(site, OWN_HEALTH),
+      apply: (site) => startSidecars(site, NGINX_SERVING_HEALTH),
       proof: nodesRespond(OPEN_HEALTH),
     },
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-health-no-contract',
       title: 'sidecars respond to `/health`, and the cluster file names no contract',
       apply(site) {
         declareNoContract(site);
-        return startSidecars(site, OWN_HEALTH);
+        return startSidecars(site, NGINX_SERVING_HEALTH);
       },
       proof: nodesRespond(OPEN_HEALTH),
     },
@@ -51,17 +55,17 @@ export const sidecars: VariationGroup = {
       proof: nodesRespond({ ...OPEN_HEALTH, has: '<html>' }),
     },
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-closes-dashboard',
-      title: 'sidecars admit nobody from here to the dashboard and `/health`',
+      title: 'sidecars deny this machine access to the dashboard and `/health`',
       masks: ['node-own-session-secret', 'node-keeps-user-config'],
       apply: (site) => startSidecars(site, nginx({ server: 'location ~ ^/(dashboard|health) { return 403; }' })),
       proof: nodesRespond({ path: '/health', status: 403 }),
     },
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-tls',
-      title: 'a sidecar of each node ends TLS',
+      title: 'a sidecar of each node terminates TLS',
       ranges: { daysLeft: [20, 80] },
       async apply(site) {
         await startSidecars(site, await nginxWithTls(site), 'https');
@@ -76,7 +80,7 @@ export const sidecars: VariationGroup = {
       proof: entryResponds(OPEN_HEALTH),
     }),
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-api-only',
       title: 'a sidecar of each node exposes `/api/` and `/health` only',
       says: 'node-proxy-returns-errors',
@@ -85,7 +89,7 @@ export const sidecars: VariationGroup = {
       proof: nodesRespond({ path: '/', status: 404 }),
     },
     {
-      ...OF_NGINX,
+      ...NGINX_SIDECAR,
       id: 'sidecar-error-pages',
       title: "a sidecar of each node replaces the node's 404 and 5xx with a page of the same status",
       apply: (site) => startSidecars(site, nginx({ server: ERROR_PAGES })),

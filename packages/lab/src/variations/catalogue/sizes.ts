@@ -6,7 +6,7 @@ import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';
 import type { Site, VariationGroup } from '../variation.js';
 
-const listedModel = (index: number) => ({
+const sampleModel = (index: number) => ({
   name: `maker-${index % 40}/model-${index}`,
   description: `Model ${index} is a general model for chats, code and long documents. `.repeat(5),
   context_size: 131_072,
@@ -14,16 +14,21 @@ const listedModel = (index: number) => ({
   supported_parameters: ['max_tokens', 'temperature', 'tools', 'tool_choice'],
 });
 
-const listModels = (site: Site, count: number): Promise<void> =>
+/** Adds `count` models to the provider `beta` on every node. */
+const addModels = (site: Site, count: number): Promise<void> =>
   configureNodes(site, (setup) => ({
     ...setup,
-    providers: mapped(setup.providers, (one) =>
-      one.id === 'beta' ? { ...one, models: [...one.models, ...range(count).map(listedModel)] } : one,
+    providers: mapped(setup.providers, (provider) =>
+      provider.id === 'beta' ? { ...provider, models: [...provider.models, ...range(count).map(sampleModel)] } : provider,
     ),
   }));
 
-const reversed = <T>(record: Readonly<Record<string, T>>) => Object.fromEntries(Object.entries(record).reverse());
+const withReversedKeys = <T>(record: Readonly<Record<string, T>>) => Object.fromEntries(Object.entries(record).reverse());
 
+/**
+ * Healthy clusters with a large or reordered configuration. The diagnosis must report nothing. Each proof checks for the minimum of its
+ * range, so it holds for any chosen value. The fields are described in ../variation.ts.
+ */
 export const sizes: VariationGroup = {
   title: 'Large configurations',
   variations: [
@@ -31,14 +36,14 @@ export const sizes: VariationGroup = {
       id: 'many-models',
       title: 'nodes list the models of an aggregator, with descriptions and prices',
       ranges: { models: [400, 3000] },
-      apply: (site) => listModels(site, site.drawn('models')),
+      apply: (site) => addModels(site, site.drawn('models')),
       proof: nodesRespond({ path: '/api/v1/models', status: 200, has: 'model-399' }),
     },
     {
       id: 'ten-thousand-models',
       title: 'nodes list 10,000 models',
       unsteady: true,
-      apply: (site) => listModels(site, 10_000),
+      apply: (site) => addModels(site, 10_000),
       proof: nodesRespond({ path: '/api/v1/models', status: 200, has: 'model-9999' }),
     },
     {
@@ -73,7 +78,7 @@ export const sizes: VariationGroup = {
       title: 'one node has the same providers and rotations in another order',
       apply: (site) =>
         configureNodes(site, (setup, index) =>
-          index === 0 ? { ...setup, providers: reversed(setup.providers), rotations: reversed(setup.rotations) } : setup,
+          index === 0 ? { ...setup, providers: withReversedKeys(setup.providers), rotations: withReversedKeys(setup.rotations) } : setup,
         ),
       proof: {
         text: '`GET /` differs between the nodes',

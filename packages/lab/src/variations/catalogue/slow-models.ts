@@ -29,7 +29,7 @@ async function durationOf(request: Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - startMs);
 }
 
-/** A lab may run under drawn names, so the name comes from its spec. */
+/** Returns the id of the provider that the user bob owns. A lab may use random names, so it comes from the lab's spec. */
 const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id ?? 'bob-home';
 
 const takesAtLeast = (ms: number): VariationProof => ({
@@ -47,7 +47,7 @@ const slowModel = (id: string, seconds: number): Variation => ({
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
   unsteady: true,
   apply: (site) => slowDown(site, providerOfBob(site.lab), 'bob-own', seconds * 1000),
-  // These limit every request to less than the model takes, so the cluster is not healthy for its route.
+  // These faults end requests before the model has responded, so the slow route would fail too.
   excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
   proof: takesAtLeast(seconds * 1000),
 });
@@ -65,7 +65,7 @@ const blocksItsNode: VariationProof = {
   },
 };
 
-/** Leaves beta one direct route with one caller: every further chat over it would stop a node for 13 s more. */
+/** Reduces the routes over the provider `beta` to 1 direct route with 1 caller, because each further chat would block a node for 13 s. */
 function callBetaOnlyDirectly(site: Site): void {
   const nameOf = (routeId: string) => site.lab.spec.routes.find(({ id }) => id === routeId)?.name;
   const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
@@ -77,6 +77,7 @@ function callBetaOnlyDirectly(site: Site): void {
   }));
 }
 
+/** Healthy clusters with a model that takes many seconds. The diagnosis must not report an outage. See ../variation.ts for the fields. */
 export const slowModels: VariationGroup = {
   title: 'Real models are slow',
   variations: [
@@ -84,7 +85,7 @@ export const slowModels: VariationGroup = {
     slowModel('very-slow-model', 40),
     {
       id: 'model-blocks-node',
-      title: 'a model takes 13 s, and a node serves nobody while it waits for it',
+      title: 'a model takes 13 s, and a node serves no other request while it waits',
       unsteady: true,
       async apply(site) {
         await slowDown(site, 'beta', 'direct-beta', BLOCKING_MS);

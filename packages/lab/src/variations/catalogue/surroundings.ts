@@ -6,7 +6,8 @@ import { providerOf } from '../../spec/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { Site, VariationGroup, VariationProof } from '../variation.js';
 
-function delay({ drawn, onRevert }: Site, wires: readonly Wire[]): void {
+/** Adds the chosen `delayMs` to the lab's TCP proxies (`wires`) until the variation is reverted. */
+function addDelay({ drawn, onRevert }: Site, wires: readonly Wire[]): void {
   for (const wire of wires) {
     wire.delay(drawn('delayMs'));
     onRevert(() => wire.revert());
@@ -19,14 +20,14 @@ const linksTo = (nodes: readonly LabNode[]): readonly Wire[] => nodes.flatMap(({
 const TOLERANCE_MS = 2;
 const MAX_TRIES = 10;
 
-/** A busy machine delays some requests too, but not each of many. */
-const alwaysTakesDelay = (what: string, request: (lab: Lab) => Promise<unknown>): VariationProof => ({
-  text: `${what} never takes less than the delay`,
+/** Returns a proof that every one of several requests takes the delay. A busy machine delays some requests too, but not all. */
+const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<unknown>): VariationProof => ({
+  text: `${requestName} never takes less than the delay`,
   async run({ lab, drawn }) {
     for (let tries = 0; tries < MAX_TRIES; tries += 1) {
-      const since = performance.now();
+      const startMs = performance.now();
       await request(lab);
-      const ms = performance.now() - since;
+      const ms = performance.now() - startMs;
       if (ms < drawn('delayMs') - TOLERANCE_MS) return { inForce: false, seen: `one took ${Math.round(ms)} ms` };
     }
     return { inForce: true, seen: `each of ${MAX_TRIES} took ${drawn('delayMs')} ms or more` };
@@ -35,6 +36,7 @@ const alwaysTakesDelay = (what: string, request: (lab: Lab) => Promise<unknown>)
 
 const firstNodeIsFar = alwaysTakesDelay('`GET /` of the first node', (lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
 
+/** Healthy clusters with extra latency from distance or load. The diagnosis must report nothing. See ../variation.ts for the fields. */
 export const surroundings: VariationGroup = {
   title: 'Distance and load',
   variations: [
@@ -43,7 +45,7 @@ export const surroundings: VariationGroup = {
       title: 'every node is far from here',
       unsteady: true,
       ranges: { delayMs: [30, 150] },
-      apply: (site) => delay(site, linksTo(site.lab.nodes)),
+      apply: (site) => addDelay(site, linksTo(site.lab.nodes)),
       proof: firstNodeIsFar,
     },
     {
@@ -51,7 +53,7 @@ export const surroundings: VariationGroup = {
       title: 'the first node is in another region',
       unsteady: true,
       ranges: { delayMs: [25, 100] },
-      apply: (site) => delay(site, linksTo(site.lab.nodes.slice(0, 1))),
+      apply: (site) => addDelay(site, linksTo(site.lab.nodes.slice(0, 1))),
       proof: firstNodeIsFar,
     },
     {
@@ -62,12 +64,12 @@ export const surroundings: VariationGroup = {
       excludes: ['node-slow'],
       apply(site) {
         const links = linksTo(site.lab.nodes);
-        delay(site, links);
+        addDelay(site, links);
         site.afterProof(() => {
-          const calm = setTimeout(() => {
+          const timer = setTimeout(() => {
             for (const link of links) link.delay(0);
           }, 1000 * site.drawn('seconds')).unref();
-          site.onRevert(() => clearTimeout(calm));
+          site.onRevert(() => clearTimeout(timer));
         });
       },
       proof: firstNodeIsFar,
@@ -78,7 +80,7 @@ export const surroundings: VariationGroup = {
       unsteady: true,
       ranges: { delayMs: [150, 600] },
       apply: (site) =>
-        delay(
+        addDelay(
           site,
           site.lab.nodes.map(({ egress }) => egress.wire(providerOf(site.lab.spec, 'alpha').host)),
         ),

@@ -8,21 +8,24 @@ import type { Site, Variation, VariationGroup } from '../variation.js';
 
 const ROTATION = 'support-private-rotation';
 
-/** One more provider, a second account at `alpha`; with a weight it is a member of a declared rotation. */
+/** Adds a provider that is a second account at `alpha`. Given a weight, it also joins the declared rotation. */
 function withProvider(setup: NodeSetup, id: string, weight: number | undefined, { lab }: Site): NodeSetup {
   const provider = { ...providerOf(lab.spec, 'alpha'), id };
   const members = weight === undefined ? [] : [{ provider_id: id, models: [{ name: provider.model, weight }] }];
   return {
     ...setup,
     providers: { ...setup.providers, [id]: providerJson(provider) },
-    rotations: mapped(setup.rotations, (one) =>
-      one.model_name === ROTATION ? { ...one, providers: [...one.providers, ...members] } : one,
+    rotations: mapped(setup.rotations, (rotation) =>
+      rotation.model_name === ROTATION ? { ...rotation, providers: [...rotation.providers, ...members] } : rotation,
     ),
   };
 }
 
-/** The dashboard writes that row. Nodes copy it to Redis when they first meet the provider. */
-function switchedOffByHand(id: string, weight?: number): Pick<Variation, 'apply' | 'proof'> {
+/**
+ * Adds a provider and disables it with the row that AISBF's dashboard writes. Nodes copy that row to Redis when they first use the
+ * provider, so the revert deletes that key too.
+ */
+function manuallyDisabledProvider(id: string, weight?: number): Pick<Variation, 'apply' | 'proof'> {
   return {
     async apply(site) {
       const { redis, spec } = site.lab;
@@ -38,16 +41,20 @@ function switchedOffByHand(id: string, weight?: number): Pick<Variation, 'apply'
   };
 }
 
+/**
+ * Healthy clusters with a provider that is disabled on purpose or unused. The diagnosis must report nothing. See ../variation.ts for the
+ * fields.
+ */
 export const switchedOff: VariationGroup = {
-  title: 'What is off is not broken',
+  title: 'Disabled and unused providers',
   variations: [
     {
       id: 'preferred-member-off',
-      title: "somebody switched a rotation's preferred member off by hand",
-      ...switchedOffByHand('former', 20),
+      title: "a rotation's preferred member was disabled by hand",
+      ...manuallyDisabledProvider('former', 20),
     },
-    { id: 'spare-member-off', title: "somebody switched a rotation's last member off by hand", ...switchedOffByHand('spare', 1) },
-    { id: 'unused-provider-off', title: 'a provider that no route uses is switched off', ...switchedOffByHand('unused') },
+    { id: 'spare-member-off', title: "a rotation's last member was disabled by hand", ...manuallyDisabledProvider('spare', 1) },
+    { id: 'unused-provider-off', title: 'a provider that no route uses is switched off', ...manuallyDisabledProvider('unused') },
     {
       id: 'unused-provider-without-key',
       title: 'a provider that no route uses has no API key',

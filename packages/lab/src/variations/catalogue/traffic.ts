@@ -12,20 +12,25 @@ import type { Site, VariationGroup } from '../variation.js';
 
 const MISSES_NODE = 'balancer-misses-node';
 
-const ofLast =
+/** Returns a function that gives the last upstream one set of balancer parameters, and all others another. */
+const forLastUpstream =
   (last: string, others = '') =>
   ({ isLast }: Upstream): string =>
     isLast ? last : others;
 
 const declareStandby = (site: Site): void => declareNodes(site, (node) => ({ standby: node === site.lab.nodes.at(-1) }));
 
+/**
+ * Healthy clusters whose balancer spreads traffic unevenly on purpose. The diagnosis must report nothing, except the warning that `says`
+ * requires or `maySay` allows. `proof` shows that the variation is active. The other fields are described in ../variation.ts.
+ */
 export const traffic: VariationGroup = {
   title: 'Not every node gets traffic',
   variations: [
     behind('nginx', {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
-      config: () => nginx({ parameters: ofLast('backup') }),
+      config: () => nginx({ parameters: forLastUpstream('backup') }),
       says: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneGetsNone,
@@ -34,14 +39,14 @@ export const traffic: VariationGroup = {
       id: 'declared-standby',
       title: 'the last node is a hot standby, declared with `standby: true`',
       source: APACHE_EXAMPLE,
-      config: () => apache({ parameters: ofLast('status=+H') }),
+      config: () => apache({ parameters: forLastUpstream('status=+H') }),
       apply: declareStandby,
       proof: oneGetsNone,
     }),
     behind('haproxy', {
       id: 'blue-green',
       title: 'only the last node is live; the others have weight 0 and are declared as standby',
-      config: () => haproxy({ parameters: ofLast('', 'weight 0') }),
+      config: () => haproxy({ parameters: forLastUpstream('', 'weight 0') }),
       apply: (site) => declareNodes(site, (node) => ({ standby: node !== site.lab.nodes.at(-1) })),
       proof: oneGetsAll,
     }),
@@ -57,7 +62,7 @@ export const traffic: VariationGroup = {
       title: 'the last node gets one request in `oneIn`',
       ranges: { oneIn: [100, 400] },
       config: ({ drawn, lab }) =>
-        nginx({ parameters: ofLast('weight=1', `weight=${Math.round(drawn('oneIn') / (lab.nodes.length - 1))}`) }),
+        nginx({ parameters: forLastUpstream('weight=1', `weight=${Math.round(drawn('oneIn') / (lab.nodes.length - 1))}`) }),
       maySay: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneGetsNone,
@@ -67,7 +72,7 @@ export const traffic: VariationGroup = {
       title: 'the last node is a larger machine and has a higher weight',
       unsteady: true,
       ranges: { weight: [2, 8] },
-      config: ({ drawn }) => haproxy({ parameters: ofLast(`weight ${drawn('weight')}`) }),
+      config: ({ drawn }) => haproxy({ parameters: forLastUpstream(`weight ${drawn('weight')}`) }),
       proof: upstreamsGet('one node gets more than another', (counts) => Math.max(...counts) > Math.min(...counts) + 1),
     }),
     behind('nginx', {

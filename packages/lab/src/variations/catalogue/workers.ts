@@ -5,7 +5,10 @@ import type { Site, Variation, VariationGroup } from '../variation.js';
 const WORKERS = 2;
 const CONNECTIONS = 6;
 
-/** Each process lists the methods of this route in an order of its own when it rejects HEAD. */
+/**
+ * Counts the processes behind an address. Each process orders the methods in the `Allow` header differently when it rejects HEAD on this
+ * path.
+ */
 async function countProcesses(address: Address): Promise<number> {
   const orders = new Set<string>();
   for (let sent = 0; sent < CONNECTIONS; sent += 1) {
@@ -32,6 +35,10 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
   },
 };
 
+/**
+ * Healthy clusters whose nodes run several worker processes. Unless the cluster file declares them, the diagnosis must give the warning
+ * that `says` names. The other fields are described in ../variation.ts.
+ */
 export const workers: VariationGroup = {
   title: 'Several workers',
   variations: [

@@ -15,18 +15,19 @@ export interface Address {
   readonly tls?: { readonly ca: string };
 }
 
+/** Returns the address at which applications reach the cluster, which is usually the balancer. */
 export const entryOf = (lab: Lab): Address => lab.internals.cluster.current().entry;
 
-/** One request as an application's client library sends it. */
+/** Sends a request as an application would, with the User-Agent of OpenAI's client library. */
 export async function sendAsApplication({ url, host, tls }: Address, path: string, options: Send = {}): Promise<Reply> {
   const headers = { 'user-agent': 'OpenAI/Python 1.51.0', ...omitUndefined({ host }), ...options.headers };
   return send(`${url}${path}`, { ...options, headers, ...(tls === undefined ? {} : { ca: await readFile(tls.ca, 'utf8') }) });
 }
 
-/** A chat that no cache holds. */
+/** Returns the body of a chat with a unique prompt, which no cache holds. */
 export const newChat = (model: string) => ({ model, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] });
 
-/** What makes a cluster healthy: a chat over each route passes through the entry. */
+/** Sends a chat over each route through the entry and describes those that fail. A healthy cluster has none. */
 export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
   const failing: string[] = [];
   for (const { id, model, identities } of lab.spec.routes) {

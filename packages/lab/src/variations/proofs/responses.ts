@@ -4,41 +4,43 @@ import type { Reply, Send } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, entryOf, newChat, sendAsApplication } from './application.js';
 
-/** A GET, and what its response must have. */
+/** A GET request and the response that it must get. */
 interface Exchange {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly withoutToken?: true;
   readonly status: number;
-  /** In a header line, as `name: value`, or in the body. */
+  /** Text that must occur in the body or in a header line (`name: value`). */
   readonly has?: string;
 }
 
-const wholeText = ({ headers, text }: Reply): string =>
+const headersAndBody = ({ headers, text }: Reply): string =>
   [...Object.entries(headers).map(([name, value]) => `${name}: ${value}`), text].join('\n');
 
-function responds(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: Exchange): VariationProof {
+function responseProof(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: Exchange): VariationProof {
   const { path, headers = {}, withoutToken, status, has = '' } = exchange;
-  const sent = Object.entries(headers).map(([name, value]) => ` with \`${name}: ${value}\``);
+  const headerPhrases = Object.entries(headers).map(([name, value]) => ` with \`${name}: ${value}\``);
   return {
-    text: `\`GET ${path}\`${sent.join('')}${withoutToken ? ' without a token' : ''} gets ${status}${has && ` and \`${has}\``} ${where}`,
+    text: `\`GET ${path}\`${headerPhrases.join('')}${withoutToken ? ' without a token' : ''} gets ${status}${has && ` and \`${has}\``} ${where}`,
     async run({ lab }) {
       const request = { headers, ...(withoutToken ? {} : { token: lab.internals.secrets.own }) };
       const replies = await Promise.all(addressesOf(lab).map((address) => sendAsApplication(address, path, request)));
       return {
-        inForce: replies.every((reply) => reply.status === status && wholeText(reply).includes(has)),
+        inForce: replies.every((reply) => reply.status === status && headersAndBody(reply).includes(has)),
         seen: replies.map(inShort).join('; '),
       };
     },
   };
 }
 
-export const entryResponds = (exchange: Exchange): VariationProof => responds('at the entry', (lab) => [entryOf(lab)], exchange);
+/** Returns a proof (a check that a variation is active) that the cluster's entry responds as described. */
+export const entryResponds = (exchange: Exchange): VariationProof => responseProof('at the entry', (lab) => [entryOf(lab)], exchange);
 
+/** Returns a proof that every node responds as described. */
 export const nodesRespond = (exchange: Exchange): VariationProof =>
-  responds('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
+  responseProof('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
 
-/** A chat through the entry, and so through a node, has this in its response. */
+/** Returns a proof that the response to a chat through the entry matches `pattern`. `text` describes the pattern for the docs. */
 export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
   return {
     text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,
@@ -50,13 +52,16 @@ export function chatHas(text: string, pattern: RegExp, { provider = 'beta', stre
   };
 }
 
-/** Requests beyond the range `limit` get that status. They are sent at once, so that a slow machine exceeds a rate too. */
-export function rejectsBeyondLimit(status: number, what: string, path: string, request: Send = {}): VariationProof {
+/**
+ * Returns a proof that requests beyond the variation's `limit` get `status`. They are sent concurrently, so that even a slow machine
+ * exceeds a rate limit.
+ */
+export function rejectsBeyondLimit(status: number, requestName: string, path: string, request: Send = {}): VariationProof {
   return {
-    text: `${what} beyond the limit get ${status}`,
+    text: `${requestName} beyond the limit get ${status}`,
     async run({ lab, drawn }) {
-      const once = () => sendAsApplication(entryOf(lab), path, request);
-      const replies = [...(await Promise.all(Array.from({ length: 2 * drawn('limit') + 10 }, once))), await once()];
+      const sendOne = () => sendAsApplication(entryOf(lab), path, request);
+      const replies = [...(await Promise.all(Array.from({ length: 2 * drawn('limit') + 10 }, sendOne))), await sendOne()];
       const rejected = replies.filter((reply) => reply.status === status).length;
       return { inForce: rejected > 0 && rejected < replies.length, seen: `${rejected} of ${replies.length} get ${status}` };
     },

@@ -1,7 +1,7 @@
 import { inWords, keysWrittenBy } from '../../faults/observe/response-keys.js';
 import type { VariationProof } from '../variation.js';
 
-/** The database finds that SQL condition true. */
+/** Returns a proof (a check that a variation is active) that an SQL condition is true in the lab's database. */
 export const databaseConfirms = (condition: string): VariationProof => ({
   text: `\`${condition}\` holds`,
   async run({ lab }) {
@@ -10,15 +10,16 @@ export const databaseConfirms = (condition: string): VariationProof => ({
   },
 });
 
-/** Redis has that text in its reply to a command, or in its error. */
-export const redisReplies = (command: string, has: string): VariationProof => ({
-  text: `\`${command}\` returns \`${has}\``,
+/** Returns a proof that Redis's reply to a command, or its error, contains the text. */
+export const redisReplies = (command: string, expectedText: string): VariationProof => ({
+  text: `\`${command}\` returns \`${expectedText}\``,
   async run({ lab }) {
     const seen = await lab.redis.command(...command.split(' ')).then(String, String);
-    return { inForce: seen.includes(has), seen };
+    return { inForce: seen.includes(expectedText), seen };
   },
 });
 
+/** Proves that no node writes a response to the shared Redis. */
 export const noResponseInRedis: VariationProof = {
   text: 'MONITOR of the declared Redis shows no response written for a chat',
   async run({ lab }) {

@@ -26,8 +26,8 @@ const MODULES = [
 ];
 
 /**
- * With the modules where Debian has them. Its locks are in memory: semaphores of
- * the system would outlive a killed process. It reuses no connection: one that a node is just closing gives 502.
+ * Returns a configuration of Apache as a balancer, with Debian's module paths. Its locks are in memory, because system semaphores would
+ * outlive a killed process. It reuses no connections, because one that a node is just closing causes a 502.
  */
 export const apache = ({ directives = [], pass = '', parameters }: ApacheOptions = {}): ProxyConfig => ({
   program: 'apache',
@@ -46,7 +46,7 @@ Mutex pthread
 Header set ${UPSTREAM_HEADER} "%{BALANCER_WORKER_ROUTE}e"
 ${directives.join('\n')}
 <Proxy "balancer://aisbf">
-${upstreams.map((one) => `  BalancerMember "http://${one.address}" route=${one.name} disablereuse=On ${parameters?.(one) ?? ''}`).join('\n')}
+${upstreams.map((upstream) => `  BalancerMember "http://${upstream.address}" route=${upstream.name} disablereuse=On ${parameters?.(upstream) ?? ''}`).join('\n')}
 </Proxy>
 ProxyPass "/" "balancer://aisbf/" ${pass}
 ProxyPassReverse "/" "balancer://aisbf/"`,

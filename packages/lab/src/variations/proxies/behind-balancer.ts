@@ -11,13 +11,16 @@ type Entry = ClusterDocument['entry'];
 
 interface BalancerVariation extends Omit<Variation, 'needs'> {
   config(site: Site): ProxyConfig | Promise<ProxyConfig>;
-  /** What the cluster file says of it, where that is not the usual. */
-  entry?(usual: Entry, site: Site): Entry;
-  /** True: it counts requests, so it is restarted after the proof. */
+  /** Adjusts the `entry` section of the cluster file, if the default does not fit. */
+  entry?(defaultEntry: Entry, site: Site): Entry;
+  /** True if the balancer counts requests. It is then restarted after the proof, to reset its counters. */
   readonly counts?: true;
 }
 
-/** A variation in which a real balancer is the entry. It reaches the nodes over the same links as the lab's own. */
+/**
+ * Defines a variation (a healthy cluster setup) whose entry is a real balancer. Applying it starts the program and points the cluster file
+ * at it. The balancer reaches the nodes over the same links (`wires`) as the lab's own.
+ */
 export function behind(program: ProgramName, { config, entry, counts, ...variation }: BalancerVariation): Variation {
   return {
     ...variation,
@@ -30,8 +33,8 @@ export function behind(program: ProgramName, { config, entry, counts, ...variati
       const proxy = await startProxy(site, configured, nodes.map(upstreamOf));
       if (counts) site.afterProof(proxy.restart);
       const header = configured.names === undefined ? {} : { upstreamHeader: UPSTREAM_HEADER };
-      const usual = { url: `http://${proxy.address}`, ...header, maxBodyBytes: MAX_BODY_BYTES };
-      declare(site, (document) => ({ ...document, entry: entry?.(usual, site) ?? usual }));
+      const defaultEntry = { url: `http://${proxy.address}`, ...header, maxBodyBytes: MAX_BODY_BYTES };
+      declare(site, (document) => ({ ...document, entry: entry?.(defaultEntry, site) ?? defaultEntry }));
       if (configured.names === 'address') declareNodes(site, (node) => ({ upstream: upstreamOf(node).address }));
       await variation.apply?.(site);
     },

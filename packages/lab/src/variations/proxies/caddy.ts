@@ -8,12 +8,13 @@ export const CADDY_EXAMPLE = 'https://caddyserver.com/docs/caddyfile/directives/
 interface CaddyOptions {
   /** Directives of the site. */
   readonly site?: readonly string[];
-  /** The paths that `reverse_proxy` takes; default: all. */
+  /** The paths that `reverse_proxy` handles. The default is all. */
   readonly matcher?: string;
   /** Subdirectives of `reverse_proxy`. */
   readonly proxy?: readonly string[];
 }
 
+/** Returns a configuration of Caddy as a balancer in front of the lab's nodes. A response header names the upstream. */
 export const caddy = ({ site = [], matcher = '*', proxy = [] }: CaddyOptions = {}): ProxyConfig => ({
   program: 'caddy',
   fileName: 'Caddyfile',

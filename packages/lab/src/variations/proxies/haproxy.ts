@@ -6,7 +6,7 @@ export const HAPROXY_EXAMPLE = 'https://github.com/haproxy/haproxy/blob/master/e
 
 interface HaproxyOptions {
   readonly mode?: 'http' | 'tcp';
-  /** Lines of the sections with these names. */
+  /** `frontend` and `backend` hold extra lines for those sections. */
   readonly frontend?: readonly string[];
   readonly backend?: readonly string[];
   /** Further sections. */
@@ -15,6 +15,7 @@ interface HaproxyOptions {
   parameters?(upstream: Upstream): string;
 }
 
+/** Returns a configuration of HAProxy as a round-robin balancer. In HTTP mode, a response header names the upstream. */
 export const haproxy = ({ mode = 'http', frontend = [], backend = [], sections = '', parameters }: HaproxyOptions = {}): ProxyConfig => ({
   program: 'haproxy',
   fileName: 'haproxy.cfg',
@@ -41,5 +42,5 @@ frontend entry
 backend aisbf
   ${mode === 'http' ? `http-response set-header ${UPSTREAM_HEADER} %s` : ''}
   ${backend.join('\n  ')}
-  ${upstreams.map((one) => `server ${one.name} ${one.address} ${parameters?.(one) ?? ''}`).join('\n  ')}`,
+  ${upstreams.map((upstream) => `server ${upstream.name} ${upstream.address} ${parameters?.(upstream) ?? ''}`).join('\n  ')}`,
 });

@@ -5,27 +5,30 @@ import type { ProxyConfig, Upstream } from './start-proxy.js';
 export const NGINX_EXAMPLE = 'https://nginx.org/en/docs/http/load_balancing.html';
 
 export interface NginxOptions {
-  /** Directives of the contexts with these names. */
+  /** `http`, `upstream` and `server` hold extra directives for those contexts. */
   readonly http?: string;
   readonly upstream?: string;
   readonly server?: string;
   /** Parameters of an upstream's `server`. */
   parameters?(upstream: Upstream): string;
-  /** Default: everything is passed on. */
+  /** The `location` blocks. By default every path is forwarded. */
   readonly locations?: string;
   /** Parameters of `listen`. */
   readonly listen?: string;
-  /** True: nginx's defaults stay: HTTP/1.0 to upstreams, buffered responses, requests up to 1 MB, no header. */
+  /** True keeps nginx's defaults: HTTP/1.0 to upstreams, buffered responses, requests up to 1 MB, and no header that names the upstream. */
   readonly untuned?: true;
 }
 
 export const PASS = 'proxy_pass http://aisbf;';
 
-const TEMPORARY = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
+const TEMP_PATH_KINDS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
 const TUNING = `client_max_body_size 20m; proxy_http_version 1.1; proxy_buffering off; proxy_read_timeout 300s;
     add_header ${UPSTREAM_HEADER} $upstream_addr always;`;
 
-/** One process: workers of root would change to a user who may not enter the lab's folder. */
+/**
+ * Returns a configuration of nginx as a balancer. It runs as a single process, because workers started by root would switch to a user who
+ * cannot enter the lab's folder.
+ */
 export const nginx = (options: NginxOptions = {}): ProxyConfig => ({
   program: 'nginx',
   fileName: 'nginx.conf',
@@ -35,11 +38,11 @@ export const nginx = (options: NginxOptions = {}): ProxyConfig => ({
 events { worker_connections 1024; }
 http {
   access_log off;
-  ${TEMPORARY.map((kind) => `${kind}_temp_path ${kind};`).join(' ')}
+  ${TEMP_PATH_KINDS.map((kind) => `${kind}_temp_path ${kind};`).join(' ')}
   ${options.http ?? ''}
   upstream aisbf {
     ${options.upstream ?? ''}
-    ${upstreams.map((one) => `server ${one.address} ${options.parameters?.(one) ?? ''};`).join(' ')}
+    ${upstreams.map((upstream) => `server ${upstream.address} ${options.parameters?.(upstream) ?? ''};`).join(' ')}
   }
   server {
     listen ${listen} ${options.listen ?? ''};

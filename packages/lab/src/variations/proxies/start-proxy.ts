@@ -14,7 +14,7 @@ export interface Upstream {
   readonly isLast: boolean;
 }
 
-/** What a configuration is written for. */
+/** The addresses and paths of one proxy instance, from which its configuration is generated. */
 export interface Placement {
   /** `host:port`, always on loopback. */
   readonly listen: string;
@@ -29,45 +29,46 @@ export interface Placement {
 export interface ProxyConfig {
   readonly program: ProgramName;
   readonly fileName: string;
-  /** What its response header says of the upstream; left out: it has none. */
+  /** Whether the proxy's response header identifies the upstream by name or by address. Undefined if it adds no such header. */
   readonly names?: 'name' | 'address' | undefined;
-  text(at: Placement): string;
-  args(at: Placement): readonly string[];
-  /** Left out: as soon as it listens. */
-  isReady?(at: Placement): Promise<boolean>;
+  /** Returns the content of the configuration file. */
+  text(instance: Placement): string;
+  args(instance: Placement): readonly string[];
+  /** Returns whether the proxy can serve. By default it is ready as soon as it listens. */
+  isReady?(instance: Placement): Promise<boolean>;
 }
 
 export const upstreamAt = (name: string, port: number, isLast = true): Upstream => ({ name, port, address: `${LOOPBACK}:${port}`, isLast });
 
-/** Nodes close idle connections after 5 s. A proxy that keeps them longer returns 502 at times, which is a fault. */
+/** Proxies close idle connections after this time. Nodes close them after 5 s, and a proxy that waits longer returns sporadic 502s. */
 export const IDLE_SECONDS = 2;
 
 const READY_TIMEOUT_MS = 60_000;
 
-/** Starts a proxy that ends with the variation. */
+/** Starts a real proxy, such as nginx, on a free port. It stops when the variation is reverted. */
 export async function startProxy({ lab, onRevert }: Site, config: ProxyConfig, upstreams: readonly Upstream[]) {
   const { warden } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();
   warden.onRelease(release);
   const folder = await mkdtemp(join(warden.dir, `${config.program}-`));
-  const at = { listen: `${LOOPBACK}:${port}`, folder, file: join(folder, config.fileName), binary, upstreams };
-  await writeFile(at.file, `${config.text(at)}\n`);
+  const instance = { listen: `${LOOPBACK}:${port}`, folder, file: join(folder, config.fileName), binary, upstreams };
+  await writeFile(instance.file, `${config.text(instance)}\n`);
   const start = () =>
     startChild({
       name: `${config.program}-${port}`,
       command: binary,
-      args: config.args(at),
+      args: config.args(instance),
       env: { PATH: process.env['PATH'], HOME: folder },
       cwd: folder,
       warden,
-      ready: () => config.isReady?.(at) ?? listens({ host: LOOPBACK, port }),
+      ready: () => config.isReady?.(instance) ?? listens({ host: LOOPBACK, port }),
       readyTimeoutMs: READY_TIMEOUT_MS,
     });
   let child = await start();
   onRevert(() => child.stop());
   return {
-    address: at.listen,
+    address: instance.listen,
     port,
     async restart(): Promise<void> {
       await child.kill();

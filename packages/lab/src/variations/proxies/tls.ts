@@ -5,9 +5,12 @@ import type { Site } from '../variation.js';
 import { nginx } from './nginx.js';
 import type { ProxyConfig } from './start-proxy.js';
 
+/** Returns the path of the CA certificate that clients must trust. */
 export const authorityFile = ({ lab }: Site): string => join(lab.internals.warden.dir, 'company-authority.pem');
 
-/** nginx with a certificate of a company's own authority, which holds for the range `daysLeft`. */
+/**
+ * Returns a configuration of nginx that terminates TLS. Its certificate comes from a private CA and expires in the variation's `daysLeft`.
+ */
 export async function nginxWithTls(site: Site): Promise<ProxyConfig> {
   const authority = makeAuthority();
   const { cert, key } = authority.issue('aisbf', site.drawn('daysLeft'));

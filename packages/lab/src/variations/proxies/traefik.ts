@@ -6,14 +6,15 @@ import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 export const TRAEFIK_EXAMPLE = 'https://doc.traefik.io/traefik/routing/services/';
 
 interface TraefikOptions {
+  /** The path prefix that the router matches. */
   readonly prefix?: string;
-  /** By name. */
+  /** The router's middlewares, by name. */
   readonly middlewares?: Readonly<Record<string, object>>;
   /** Keys of the service's `loadBalancer`. */
   readonly loadBalancer?: object;
 }
 
-/** With the file provider. It calls nobody to look for versions or to report its use. */
+/** Returns a configuration of Traefik as a balancer, using its file provider. Version checks and usage reports are disabled. */
 export const traefik = ({ prefix = '/', middlewares, loadBalancer }: TraefikOptions = {}): ProxyConfig => ({
   program: 'traefik',
   fileName: 'dynamic.yaml',
@@ -33,6 +34,6 @@ export const traefik = ({ prefix = '/', middlewares, loadBalancer }: TraefikOpti
         services: { aisbf: { loadBalancer: { ...loadBalancer, servers: upstreams.map(({ address }) => ({ url: `http://${address}` })) } } },
       },
     }),
-  // It listens before it has read its routers.
+  // Traefik listens before it has loaded its routers, and returns 404 until then.
   isReady: async ({ listen }) => (await send(`http://${listen}/api/v1/models`)).status !== 404,
 });

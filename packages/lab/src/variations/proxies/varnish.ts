@@ -8,7 +8,7 @@ import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 /** The example that this configuration follows. */
 export const VARNISH_EXAMPLE = 'https://varnish-cache.org/docs/trunk/users-guide/vcl-backends.html';
 
-/** An unpacked Varnish would look for its modules where an installed one has them. */
+/** Returns the arguments that point Varnish at its modules. An unpacked copy would otherwise search the system's path. */
 function modulePath(binary: string): readonly string[] {
   const lib = join(binary, '../../lib');
   const found = readdirSync(lib)
@@ -18,6 +18,7 @@ function modulePath(binary: string): readonly string[] {
 }
 
 /**
+ * Returns a configuration of Varnish as a round-robin balancer. A response header names the upstream.
  * @param receive statements of `vcl_recv`, before the built-in ones
  * @param backend further attributes of each backend
  */
@@ -30,7 +31,7 @@ export const varnish = (receive = '', backend = ''): ProxyConfig => ({
     ...['-a', listen, '-n', join(folder, 'work'), '-f', file, '-p', `backend_idle_timeout=${IDLE_SECONDS}`],
     ...modulePath(binary),
   ],
-  // A backend with a probe is sick until its first response.
+  // Varnish treats a backend with a probe as unhealthy, and returns 503, until the first probe succeeds.
   isReady: async ({ listen }) => (await send(`http://${listen}/health`)).status !== 503,
   text: ({ upstreams }) => `vcl 4.1;
 import directors;
