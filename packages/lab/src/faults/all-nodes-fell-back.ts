@@ -30,5 +30,5 @@ export const allNodesFellBack = defineFault({
     }
     return { inForce, seen: seen.join('; ') };
   },
-  expect: () => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.everything),
+  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.everything),
 });

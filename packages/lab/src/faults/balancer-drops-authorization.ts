@@ -36,5 +36,5 @@ export const balancerDropsAuthorization = defineFault({
       seen: `a valid token gets ${directStatuses.join(', ')} directly, ${balancerStatuses.join(', ')} through the balancer`,
     };
   },
-  expect: () => expected(symptoms.tokenHere, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(symptoms.tokenWorksHereNotThere, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -32,5 +32,5 @@ export const balancerFailsSometimes = defineFault({
       seen: `${failures} of ${REQUESTS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

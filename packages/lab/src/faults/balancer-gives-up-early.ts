@@ -33,5 +33,5 @@ export const balancerGivesUpEarly = defineFault<Edge>({
       seen: `a chat over ${usualProvider(lab).id} gets ${withProxy.status}, and ${withoutProxy.status} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

@@ -37,5 +37,5 @@ export const balancerKeepsDeadNode = defineFault<PortHold>({
       seen: `port ${closedPort.port} is ${isOpen ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

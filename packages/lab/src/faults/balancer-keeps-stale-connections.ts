@@ -44,5 +44,5 @@ export const balancerKeepsStaleConnections = defineFault({
       seen: `after a pause ${failures} of ${CONNECTIONS} requests get 502, and ${failuresWithoutProxy} without that proxy`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer),
+  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer),
 });

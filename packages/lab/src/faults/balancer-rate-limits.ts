@@ -30,5 +30,5 @@ export const balancerRateLimits = defineFault({
       seen: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
     };
   },
-  expect: () => expected(symptoms.everyOther, 'balancer', 'harness', suspect.balancer),
+  expect: () => expected(symptoms.everyOtherRequestFails, 'balancer', 'harness', suspect.balancer),
 });

@@ -3,10 +3,10 @@ import { identityOf, type LabSpec, nodeOf, routeOf } from '../spec/spec.js';
 
 /** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */
 export const symptoms = {
-  everyOther: 'every-other-request-fails',
-  notVisible: 'change-not-visible',
+  everyOtherRequestFails: 'every-other-request-fails',
+  changeNotVisible: 'change-not-visible',
   staleCache: 'stale-or-cross-environment-cache',
-  tokenHere: 'token-works-here-not-there',
+  tokenWorksHereNotThere: 'token-works-here-not-there',
 } as const;
 
 type Suspect = Expected['culprits'][number];

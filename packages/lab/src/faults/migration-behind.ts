@@ -38,5 +38,5 @@ export const migrationBehind = defineFault({
     const rows = await lab.mysql.root(`SHOW COLUMNS FROM ${schema}.${table} LIKE '${now}'`);
     return { inForce: rows.length === 0, seen: `${table} ${rows.length === 0 ? 'lacks' : 'has'} the column ${now}` };
   },
-  expect: () => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -32,5 +32,5 @@ export const mysqlReadOnly = defineFault({
     const refusal = await tryUpdate(lab);
     return { inForce: refusal?.includes('read-only') === true, seen: `an update by the nodes' account: ${refusal ?? 'accepted'}` };
   },
-  expect: () => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.store('mysql')),
+  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.store('mysql')),
 });

@@ -23,5 +23,5 @@ export const nodeAuthOff = defineFault({
       seen: `a chat without a token gets ${inShort(response)}; ${providerCalls} requests reached the provider`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

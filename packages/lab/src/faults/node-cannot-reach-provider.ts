@@ -38,6 +38,6 @@ export const nodeCannotReachProvider = defineFault({
   },
   expect(spec, target) {
     const { node, provider } = targetsIn(target);
-    return expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    return expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
   },
 });

@@ -27,5 +27,5 @@ export const nodeCertificateExpired = defineFault<readonly Fronted[]>({
   },
   // With only 1 node all requests fail, so the symptom "every other request fails" does not apply.
   expect: (spec, target) =>
-    expected(spec.nodes.length > 1 ? symptoms.everyOther : null, 'node', 'infrastructure', suspect.node(spec, target)),
+    expected(spec.nodes.length > 1 ? symptoms.everyOtherRequestFails : null, 'node', 'infrastructure', suspect.node(spec, target)),
 });

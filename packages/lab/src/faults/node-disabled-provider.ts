@@ -51,6 +51,6 @@ export const nodeDisabledProvider = defineFault({
   },
   expect(spec, target) {
     const { node, provider } = targetsIn(target);
-    return expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
+    return expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, node), suspect.provider(provider));
   },
 });

@@ -31,5 +31,5 @@ export const nodeDown = defineFault({
       seen: `its process ${node.running() ? 'runs' : 'has ended'}, its ports are ${isPortOpen.includes(true) ? 'open' : 'closed'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

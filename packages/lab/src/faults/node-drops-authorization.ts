@@ -27,5 +27,5 @@ export const nodeDropsAuthorization = defineFault({
       seen: `a valid token gets ${proxiedStatus} on the clients' port and ${directStatus} on its own`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -23,5 +23,5 @@ export const nodeErrors = defineFault({
       seen: `a chat gets ${inShort(response)}; ${providerCalls} requests reached the provider`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -21,5 +21,5 @@ export const nodeFellBackToSqlite = defineFault({
   started: ({ lab, place: target }) => restoreMysql([lab.node(target)]),
   undo: ({ lab, place: target }) => forgetFile([lab.node(target)]),
   prove: ({ lab, place: target }) => servesFromFile(lab, lab.node(target)),
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

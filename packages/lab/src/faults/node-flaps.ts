@@ -35,5 +35,5 @@ export const nodeFlaps = defineFault({
       seen: `${lost} of ${2 * RESET_EVERY_NTH} new connections are lost on the clients' port; its own port returns ${directReply?.status ?? 'nothing'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -36,5 +36,5 @@ export const nodeHangs = defineFault({
       seen: `its own port is ${isOpen ? 'open' : 'closed'}; GET / gets ${reply === undefined ? `no response within ${TIMEOUT_MS} ms` : reply.status}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -24,5 +24,5 @@ export const nodeKeepsTokens = defineFault({
       seen: `MySQL logs ${nodeStatements.length} statements from ${target} at the second request with a user's token`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

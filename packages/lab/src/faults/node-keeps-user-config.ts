@@ -42,5 +42,5 @@ export const nodeKeepsUserConfig = defineFault({
       seen: `after a reload MySQL logs ${rotationQueries.length} queries of ${target} for the rotations that it lists`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

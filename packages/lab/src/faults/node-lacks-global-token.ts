@@ -32,5 +32,5 @@ export const nodeLacksGlobalToken = defineFault<string>({
       seen: `its aisbf.json ${isListed ? 'lists' : 'does not list'} the apps' global token; a listing with it gets ${inShort(response)}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

@@ -39,5 +39,5 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
       seen: `${rejected} of ${burstReplies.length} requests at once get 503, one alone gets ${singleReply?.status ?? 'nothing'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

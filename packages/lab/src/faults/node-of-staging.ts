@@ -29,5 +29,5 @@ export const nodeOfStaging = defineFault({
       seen: `it returns ${productionStatus} to production's token and ${stagingStatus} to staging's`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'node', 'infrastructure', suspect.node(spec, target)),
 });

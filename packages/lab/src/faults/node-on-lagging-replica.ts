@@ -69,5 +69,5 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
       seen: `the replica ${isUsedByNode ? 'logs' : 'logs no'} statements from ${target}, and ${isReplicating ? `lags ${delay} s behind` : 'does not replicate'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

@@ -43,5 +43,5 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
       seen: `the clone ${usesClone ? 'logs' : 'does not log'} statements from ${target}, the declared server ${accountsOnDeclaredServer.length === 0 ? 'does not' : 'does'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

@@ -43,5 +43,5 @@ export const nodeOnOtherDatabase = defineFault<OtherSchema>({
       seen: `${target} connects to MySQL with ${accounts.length === 0 ? 'no account' : accounts.join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

@@ -18,5 +18,5 @@ export const nodeOnSqlite = defineFault({
     await removeFile(lab.node(target));
   },
   prove: ({ lab, place: target }) => servesFromFile(lab, lab.node(target)),
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

@@ -39,5 +39,5 @@ export const nodeOtherUpstream = defineFault({
       seen: `a chat over ${usual} gets ${inShort(response)}; ${newCalls[0]} requests reached ${usual}, ${newCalls[1]} reached ${other}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -21,5 +21,5 @@ export const nodeOtherVersion = defineFault({
     const outdatedNodes = lab.nodes.filter((_, index) => versions[index] === PREVIOUS_RELEASE).map(({ spec }) => spec.id);
     return { inForce: isSetApart(target, outdatedNodes, lab), seen: `the nodes report the versions ${versions.join(', ')}` };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -49,5 +49,5 @@ export const nodeOtherWeights = defineFault({
       seen: `a chat over ${ROTATION} gets ${inShort(response)}; ${providerCalls} requests reached ${preferred}, which the other nodes prefer`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

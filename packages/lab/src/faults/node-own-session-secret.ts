@@ -34,5 +34,5 @@ export const nodeOwnSessionSecret = defineFault<string>({
       seen: `its session_secret.key has the digest ${targetDigest}, the others' have ${[...new Set(otherDigests)].join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'infrastructure', suspect.node(spec, target)),
 });

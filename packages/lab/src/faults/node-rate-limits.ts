@@ -36,5 +36,5 @@ export const nodeRateLimits = defineFault({
       seen: `${limitingNodes.join(', ') || 'no node'}: set to ${REQUESTS_PER_MINUTE} a minute; GET / of ${target} gets ${statuses.join(', ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

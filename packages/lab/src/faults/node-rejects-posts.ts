@@ -31,5 +31,5 @@ export const nodeRejectsPosts = defineFault({
       seen: `a POST gets ${proxiedStatus} on the clients' port and ${directStatus} on its own; GET / gets ${getStatus}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -62,5 +62,5 @@ export const nodeRestarts = defineFault<RestartLoop>({
       seen: `the clients' port is ${states.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -85,5 +85,5 @@ export const nodeStaleUserConfig = defineFault<ProviderRow>({
       seen: `MySQL ${isInDatabase ? 'holds' : 'lacks'} ${provider} of ${user.id}; the node's listing ${isListed ? 'has' : 'does not have'} it`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'node', 'infrastructure', suspect.node(spec, target)),
 });

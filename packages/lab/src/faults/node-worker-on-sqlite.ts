@@ -44,5 +44,5 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
       seen: `the token of ${user?.username} is rejected on ${rejected} of ${PROOF_CONNECTIONS} new connections`,
     };
   },
-  expect: (spec, target) => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.node(spec, target)),
 });

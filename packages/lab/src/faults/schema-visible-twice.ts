@@ -43,5 +43,5 @@ export const schemaVisibleTwice = defineFault({
     }
     return { inForce, seen: seen.join('; ') };
   },
-  expect: () => expected(symptoms.notVisible, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
+  expect: () => expected(symptoms.changeNotVisible, 'database', 'infrastructure', suspect.setting('database.mysql_user')),
 });

@@ -47,5 +47,5 @@ export const tierBlocksUser = defineFault({
       seen: `MySQL gives ${target} ${row === undefined ? 'no tier' : `the tier ${String(row['name'])}`}; a path that does not exist gets ${inShort(response)}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

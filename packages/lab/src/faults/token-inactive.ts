@@ -29,5 +29,5 @@ export const tokenInactive = defineFault({
     const active = Number(row?.['is_active']);
     return { inForce: active === 0, seen: `MySQL holds the token of ${target} with is_active ${active}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

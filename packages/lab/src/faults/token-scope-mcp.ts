@@ -25,5 +25,5 @@ export const tokenScopeMcp = defineFault({
     const scope = String(row?.['scope']);
     return { inForce: scope === 'mcp', seen: `MySQL holds the token of ${target} with the scope ${scope}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

@@ -40,5 +40,10 @@ export const tokensExchanged = defineFault({
     return { inForce: isPartner && owner !== username, seen: `the cluster file gives ${username} a token of ${owner}` };
   },
   expect: (spec, target) =>
-    expected(symptoms.tokenHere, 'auth', 'credentials', ...[target, partnerOf(spec, target)].map((id) => suspect.identity(spec, id))),
+    expected(
+      symptoms.tokenWorksHereNotThere,
+      'auth',
+      'credentials',
+      ...[target, partnerOf(spec, target)].map((id) => suspect.identity(spec, id)),
+    ),
 });

@@ -36,5 +36,5 @@ export const userRoleDiffers = defineFault({
     const role = String(row?.['role']);
     return { inForce: role === otherRole(lab.spec, target), seen: `MySQL holds ${target} with the role ${role}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

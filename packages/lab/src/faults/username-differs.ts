@@ -30,5 +30,5 @@ export const usernameDiffers = defineFault({
     const storedName = String(rows[0]?.['username']);
     return { inForce: rows.length === 1 && storedName !== username, seen: `MySQL holds ${storedName}, the cluster file says ${username}` };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

@@ -33,5 +33,5 @@ export const wrongRoutePrefix = defineFault({
       seen: `the cluster file says ${kind}; MySQL holds ${rows.length} such tokens, aisbf.json ${isGlobalToken ? 'lists' : 'does not list'} it`,
     };
   },
-  expect: (spec, target) => expected(symptoms.tokenHere, 'auth', 'credentials', suspect.identity(spec, target)),
+  expect: (spec, target) => expected(symptoms.tokenWorksHereNotThere, 'auth', 'credentials', suspect.identity(spec, target)),
 });

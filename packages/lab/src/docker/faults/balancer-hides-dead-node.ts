@@ -34,5 +34,5 @@ export const balancerHidesDeadNode = defineFault({
       seen: `the port of ${target} is ${open ? 'open' : 'closed'}; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -35,5 +35,6 @@ export const balancerStaleList = defineFault({
       seen: `${target} ${up ? 'listens' : 'does not listen'}; the balancer's list ${stale ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expect: (spec, target) =>
+    expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
 });

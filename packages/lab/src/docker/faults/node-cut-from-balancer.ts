@@ -46,5 +46,6 @@ export const nodeCutFromBalancer = defineFault({
       seen: `${target} ${up ? 'listens' : 'does not listen'} and is ${there ? '' : 'not '}in the balancer's network; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
+  expect: (spec, target) =>
+    expected(symptoms.everyOtherRequestFails, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),
 });

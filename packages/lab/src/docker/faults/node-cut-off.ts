@@ -28,5 +28,5 @@ export const nodeCutOff = defineFault({
       seen: `its container ${Running ? 'runs' : 'does not run'} in ${networks.length} networks; its port is ${open ? 'open' : 'out of reach'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

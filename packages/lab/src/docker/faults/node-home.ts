@@ -48,7 +48,7 @@ function nodeHome({ id, title, extras: wanted, words }: HomeOptions): Fault {
         seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}, its log says ${said ?? 'nothing of it'}`,
       };
     },
-    expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+    expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
   });
 }
 

@@ -24,5 +24,5 @@ export const nodeKilled = defineFault({
       seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -40,5 +40,5 @@ export const nodeOutOfMemory = defineFault({
       seen: `its container is ${Status} (${ExitCode}), ${OOMKilled ? 'killed' : 'not killed'} for want of memory`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -30,5 +30,5 @@ export const nodePaused = defineFault({
       seen: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${open ? 'open' : 'closed'} and ${answered}`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

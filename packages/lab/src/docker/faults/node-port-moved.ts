@@ -40,5 +40,5 @@ export const nodePortMoved = defineFault<number>({
       seen: `it was published at ${before ?? 'no other port'} (${old ? 'open' : 'closed'}) and is at ${now} (${own ? 'open' : 'closed'})`,
     };
   },
-  expect: (spec, target) => expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+  expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
 });

@@ -45,7 +45,7 @@ function nodeCutFrom({ store, title }: CutOptions): Fault {
     },
     // It waits for the store in every request: seen from outside the node hangs, or fails, where the others answer.
     expect: (spec: LabSpec, target: string): Expected =>
-      expected(symptoms.everyOther, 'node', 'infrastructure', suspect.node(spec, target)),
+      expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
   });
 }
 
