@@ -4,21 +4,22 @@ import type { Partition } from './patterns.js';
 import type { HypothesisGroup } from './suspects.js';
 
 /**
- * Which suspect of a model most likely made the requests of a stratum fail; none where chance is likelier.
+ * Returns a lookup from a stratum (requests with the same factor levels) to the suspect of the model that most likely caused its
+ * failures. The lookup returns undefined if background noise is the more likely cause.
  *
- * @param partition by all suspects of the model
+ * The partition must be the one by all suspects of the model.
  */
 export function accountableIn(
   { noise, rates, suspects }: Model,
   { of, patterns }: Partition,
 ): (stratum: number) => HypothesisGroup | undefined {
   const byPattern = Array.from({ length: patterns.count }, (_, pattern) => {
-    let [accountable, most]: [HypothesisGroup | undefined, number] = [undefined, NOISES[noise] ?? 0];
-    suspects.forEach((suspect, at) => {
-      const chance = (RATES[rates[at] ?? 0] ?? 0) * (patterns.shares[pattern * patterns.suspects + at] ?? 0);
-      if (chance > most) [accountable, most] = [suspect, chance];
+    let [likeliest, highestChance]: [HypothesisGroup | undefined, number] = [undefined, NOISES[noise] ?? 0];
+    suspects.forEach((suspect, index) => {
+      const chance = (RATES[rates[index] ?? 0] ?? 0) * (patterns.shares[pattern * patterns.suspects + index] ?? 0);
+      if (chance > highestChance) [likeliest, highestChance] = [suspect, chance];
     });
-    return accountable;
+    return likeliest;
   });
   return (stratum) => byPattern[of[stratum] ?? 0];
 }

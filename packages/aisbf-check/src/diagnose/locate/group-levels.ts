@@ -2,15 +2,15 @@ import type { Hypothesis } from './hypotheses.js';
 import type { Members, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
-/** One level that may fail together with others of its factor. */
+/** A level (such as one node) that may fail together with other levels of its factor. A stratum is a set of requests with the same levels. */
 export interface GroupLevel {
   readonly level: number;
   readonly members: Members;
-  /** Without requests that may have met any level of the factor: these say nothing of who belongs to a group. */
+  /** The strata of `members` in which this factor's level is known. The others are no evidence of who belongs to a group. */
   readonly known: Members;
 }
 
-/** Every level of a factor. */
+/** Returns every level of a factor as a candidate member of a failing group. */
 export function groupLevels<F extends string>(
   factor: F | undefined,
   hypotheses: readonly Hypothesis[],
@@ -29,9 +29,9 @@ export function groupLevels<F extends string>(
   });
 }
 
-/** The strata of a group: a request met it where it met any of its levels. */
+/** Returns the union of the levels' strata. A request is exposed to a group if it is exposed to any of its levels. */
 export function joined<F extends string>(levels: readonly GroupLevel[], { failing, size }: Strata<F>, shares: ShareTable): Members {
-  const whole = shares.placeOf(1);
+  const fullShareIndex = shares.placeOf(1);
   const sums = new Float64Array(size);
   for (const { members } of levels) {
     for (let at = 0; at < members.strata.length; at += 1) {
@@ -39,17 +39,17 @@ export function joined<F extends string>(levels: readonly GroupLevel[], { failin
       sums[stratum] = (sums[stratum] ?? 0) + (shares.values[members.shares[at] ?? 0] ?? 0);
     }
   }
-  const met = new Int32Array(size);
-  const places = new Uint16Array(size);
+  const exposedStrata = new Int32Array(size);
+  const shareIndexes = new Uint16Array(size);
   let count = 0;
-  let red = 0;
+  let failingCount = 0;
   for (let stratum = 0; stratum < size; stratum += 1) {
     const share = sums[stratum] ?? 0;
     if (share === 0) continue;
-    met[count] = stratum;
-    places[count] = share === 1 ? whole : shares.placeOf(Math.min(1, share));
+    exposedStrata[count] = stratum;
+    shareIndexes[count] = share === 1 ? fullShareIndex : shares.placeOf(Math.min(1, share));
     count += 1;
-    if (stratum < failing) red = count;
+    if (stratum < failing) failingCount = count;
   }
-  return { strata: met.slice(0, count), shares: places.slice(0, count), failing: red };
+  return { strata: exposedStrata.slice(0, count), shares: shareIndexes.slice(0, count), failing: failingCount };
 }

@@ -1,55 +1,57 @@
 import type { Members, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
-/** Requests that have all these levels (by their places) fail more than others; of no level: all requests. */
+/** The hypothesis that requests with all these factor levels (given as indexes) fail more often. Without levels it covers all requests. */
 export interface Hypothesis {
-  /** In the order of simplicity, then of the levels. */
+  /** The position in the list of hypotheses, which is ordered by simplicity and then by level. */
   readonly place: number;
   readonly levels: readonly number[];
   readonly members: Members;
 }
 
-/** Numbers hypotheses and notes which strata they touch, each as it is met. */
-interface Register {
+/** Collects which strata (sets of requests with the same levels) each hypothesis covers. */
+interface HypothesisBuilder {
+  /** The levels of each hypothesis, by its index. */
   readonly named: (readonly number[])[];
   put(hypothesis: number, stratum: number, share: number): void;
   toHypotheses(failing: number): readonly Hypothesis[];
 }
 
-function registerFor(most: number, shares: ShareTable): Register {
+function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder {
   const named: (readonly number[])[] = [];
-  const of = new Int32Array(most);
-  const strata = new Int32Array(most);
-  const places = new Uint16Array(most);
-  const whole = shares.placeOf(1);
+  const hypothesisIndexes = new Int32Array(capacity);
+  const strata = new Int32Array(capacity);
+  const shareIndexes = new Uint16Array(capacity);
+  const fullShareIndex = shares.placeOf(1);
   let used = 0;
   return {
     named,
     put: (hypothesis, stratum, share) => {
-      of[used] = hypothesis;
+      hypothesisIndexes[used] = hypothesis;
       strata[used] = stratum;
-      places[used] = share === 1 ? whole : shares.placeOf(share);
+      shareIndexes[used] = share === 1 ? fullShareIndex : shares.placeOf(share);
       used += 1;
     },
     toHypotheses: (failing) => {
+      // A counting sort groups the entries by hypothesis and keeps the order of the strata.
       const starts = new Int32Array(named.length + 1);
-      for (let at = 0; at < used; at += 1) starts[(of[at] ?? 0) + 1] = (starts[(of[at] ?? 0) + 1] ?? 0) + 1;
+      for (let at = 0; at < used; at += 1) starts[(hypothesisIndexes[at] ?? 0) + 1] = (starts[(hypothesisIndexes[at] ?? 0) + 1] ?? 0) + 1;
       for (let at = 0; at < named.length; at += 1) starts[at + 1] = (starts[at + 1] ?? 0) + (starts[at] ?? 0);
       const next = starts.slice();
       const sorted = { strata: new Int32Array(used), shares: new Uint16Array(used) };
       for (let at = 0; at < used; at += 1) {
-        const to = next[of[at] ?? 0] ?? 0;
-        next[of[at] ?? 0] = to + 1;
+        const to = next[hypothesisIndexes[at] ?? 0] ?? 0;
+        next[hypothesisIndexes[at] ?? 0] = to + 1;
         sorted.strata[to] = strata[at] ?? 0;
-        sorted.shares[to] = places[at] ?? 0;
+        sorted.shares[to] = shareIndexes[at] ?? 0;
       }
       return named.map((levels, at) => {
-        const own = sorted.strata.subarray(starts[at], starts[at + 1]);
-        const clean = own.findIndex((stratum) => stratum >= failing);
+        const coveredStrata = sorted.strata.subarray(starts[at], starts[at + 1]);
+        const firstPassing = coveredStrata.findIndex((stratum) => stratum >= failing);
         const members = {
-          strata: own,
+          strata: coveredStrata,
           shares: sorted.shares.subarray(starts[at], starts[at + 1]),
-          failing: clean < 0 ? own.length : clean,
+          failing: firstPassing < 0 ? coveredStrata.length : firstPassing,
         };
         return { place: at, levels, members };
       });
@@ -57,9 +59,9 @@ function registerFor(most: number, shares: ShareTable): Register {
   };
 }
 
-/** Pairs of levels of different factors that a failing request had together, or may have had by a rotation's choice. */
-function pairsOf<F extends string>({ levels, met, failing }: Strata<F>, name: (pair: readonly number[]) => number) {
-  const places = new Map<number, number>();
+/** Registers each pair of levels of different factors that a failed request may have had, and returns a lookup of a pair's hypothesis. */
+function registerPairs<F extends string>({ levels, met, failing }: Strata<F>, addHypothesis: (pair: readonly number[]) => number) {
+  const hypothesisByPair = new Map<number, number>();
   const keyOf = (a: number, b: number): number => (a < b ? a * levels.length + b : b * levels.length + a);
   for (let stratum = 0; stratum < failing; stratum += 1) {
     const [start = 0, end = 0] = [met.starts[stratum], met.ends[stratum]];
@@ -67,44 +69,44 @@ function pairsOf<F extends string>({ levels, met, failing }: Strata<F>, name: (p
       for (let j = i + 1; j < end; j += 1) {
         const [a = 0, b = 0] = [met.levels[i], met.levels[j]];
         const key = keyOf(a, b);
-        if (!places.has(key) && levels[a]?.factor !== levels[b]?.factor) places.set(key, name(a < b ? [a, b] : [b, a]));
+        if (!hypothesisByPair.has(key) && levels[a]?.factor !== levels[b]?.factor) hypothesisByPair.set(key, addHypothesis(a < b ? [a, b] : [b, a]));
       }
     }
   }
-  return (a: number, b: number): number | undefined => places.get(keyOf(a, b));
+  return (a: number, b: number): number | undefined => hypothesisByPair.get(keyOf(a, b));
 }
 
-/** How often hypotheses touch strata at most. */
-function mostTouches<F extends string>({ size, met, guesses }: Strata<F>): number {
+/** Returns an upper bound for the number of (hypothesis, stratum) entries. */
+function maxEntryCount<F extends string>({ size, met, guesses }: Strata<F>): number {
   let sum = size;
   for (let stratum = 0; stratum < size; stratum += 1) {
-    const own = (met.ends[stratum] ?? 0) - (met.starts[stratum] ?? 0);
-    sum += own + (own * (own - 1)) / 2 + (guesses[stratum]?.length ?? 0) * (own + 1);
+    const levelCount = (met.ends[stratum] ?? 0) - (met.starts[stratum] ?? 0);
+    sum += levelCount + (levelCount * (levelCount - 1)) / 2 + (guesses[stratum]?.length ?? 0) * (levelCount + 1);
   }
   return sum;
 }
 
-/** Everything; every level; and every pair of levels that occurs in a failing request. */
+/** Lists the candidate causes: all requests, each single level, and each pair of levels that occurs in a failed request. */
 export function hypothesesOf<F extends string>(strata: Strata<F>, shares: ShareTable): readonly Hypothesis[] {
   const { levels, size, met, guesses } = strata;
-  const register = registerFor(mostTouches(strata), shares);
-  const name = (own: readonly number[]): number => register.named.push(own) - 1;
-  const everything = name([]);
-  const singles = levels.map((_, level) => name([level]));
-  const pairOf = pairsOf(strata, name);
+  const builder = createBuilder(maxEntryCount(strata), shares);
+  const addHypothesis = (hypothesisLevels: readonly number[]): number => builder.named.push(hypothesisLevels) - 1;
+  const everything = addHypothesis([]);
+  const singles = levels.map((_, level) => addHypothesis([level]));
+  const pairOf = registerPairs(strata, addHypothesis);
   for (let stratum = 0; stratum < size; stratum += 1) {
     const [start = 0, end = 0] = [met.starts[stratum], met.ends[stratum]];
-    /** A level, and its pairs with those that the stratum met before `until`. Two guesses at once say next to nothing of a pair. */
-    const touch = (level: number, share: number, until: number): void => {
-      register.put(singles[level] ?? 0, stratum, share);
+    // Records a level and its pairs with the stratum's levels before `until`. Pairs of 2 guessed levels are too uncertain to record.
+    const recordExposure = (level: number, share: number, until: number): void => {
+      builder.put(singles[level] ?? 0, stratum, share);
       for (let at = start; at < until; at += 1) {
         const pair = pairOf(met.levels[at] ?? 0, level);
-        if (pair !== undefined) register.put(pair, stratum, share * (met.shares[at] ?? 0));
+        if (pair !== undefined) builder.put(pair, stratum, share * (met.shares[at] ?? 0));
       }
     };
-    register.put(everything, stratum, 1);
-    for (let at = start; at < end; at += 1) touch(met.levels[at] ?? 0, met.shares[at] ?? 0, at);
-    for (const { level, share } of guesses[stratum] ?? []) touch(level, share, end);
+    builder.put(everything, stratum, 1);
+    for (let at = start; at < end; at += 1) recordExposure(met.levels[at] ?? 0, met.shares[at] ?? 0, at);
+    for (const { level, share } of guesses[stratum] ?? []) recordExposure(level, share, end);
   }
-  return register.toHypotheses(strata.failing);
+  return builder.toHypotheses(strata.failing);
 }

@@ -9,17 +9,17 @@ import type { Strata } from './strata.js';
 import { suspectsOf } from './suspects.js';
 
 export interface LocateOptions<F extends string> {
-  /** All factors in the order in which equals are named. */
+  /** All factors. Their order breaks ties between equally likely causes. */
   readonly factors: readonly F[];
-  /** The factor whose levels may fail in groups: some nodes of many. */
+  /** The factor whose levels may fail in groups, such as some of many nodes. */
   readonly grouped?: F;
-  /** The factor that says where a cause shows, not what it is: a check. */
+  /** The factor that describes where a cause is visible and is no cause itself, such as the check. */
   readonly scope?: F;
-  /** How many levels of a factor there are to choose from, where that is more than the observations met. */
+  /** The total number of levels of a factor, if the observations cover only some of them. */
   readonly choices?: Readonly<Partial<Record<F, number>>>;
 }
 
-/** Every explanation that was looked at, and the best of them. */
+/** All models (sets of suspected causes) that were fitted, and the best of them. */
 export interface Investigation {
   readonly models: Models;
   readonly groups: Groups;
@@ -27,7 +27,7 @@ export interface Investigation {
   readonly best: Model;
 }
 
-/** Looks for what explains the counts. */
+/** Builds the candidate causes and their priors, and searches for the set of causes that best explains the failure counts. */
 export function investigate<F extends string>(strata: Strata<F>, options: LocateOptions<F>): Investigation {
   const shares = shareTable();
   const hypotheses = hypothesesOf(strata, shares);

@@ -3,60 +3,60 @@ import type { Model } from './models.js';
 import { shareOf, type Weighed } from './posterior.js';
 import type { HypothesisGroup } from './suspects.js';
 
-/** How sure it is that a suspect is a cause, and what else it could be. */
+/** The confidence that a suspect is a cause, and the alternatives to it. */
 export interface Judgement {
   readonly suspect: HypothesisGroup;
   readonly isSure: boolean;
-  /** The rate at which it makes requests fail. */
+  /** The fraction of the exposed requests that it fails. */
   readonly rate: number;
-  /** The share of the posterior that names it. */
+  /** Its posterior probability. */
   readonly share: number;
   readonly rivals: readonly HypothesisGroup[];
 }
 
-/** From this share on a cause is named without a rival, */
-const SURE = 0.98;
-/** if the data alone speak against every model without it by this much (natural logarithm): a mere preference for the simple is no evidence. */
-const MARGIN = 1.5;
-/** What the data make this much less likely (natural logarithm, 20 to 1) is separated from the cause, and no rival. */
-const SEPARATED = 3;
-/** Rivals are listed until they and the cause cover this share. */
-const COVERED = 0.99;
-const MIN_SHARE = 0.002;
+/** A cause is reported without rivals if it reaches this posterior probability and leads by the margin below. */
+const MIN_SURE_POSTERIOR = 0.98;
+/** The lead in log evidence that is required over every model without the cause. The prior's preference for simple models does not count. */
+const MIN_LOG_EVIDENCE_MARGIN = 1.5;
+/** A model whose log evidence is lower by this much (a Bayes factor of 20) is ruled out. */
+const RULED_OUT_LOG_EVIDENCE = 3;
+/** Rivals are listed until they and the cause reach this posterior probability together. */
+const CREDIBLE_SET_POSTERIOR = 0.99;
+const MIN_RIVAL_POSTERIOR = 0.002;
 const MAX_RIVALS = 12;
 
-/** Suspects that take the place of what the best model names, with their shares of the posterior, as far as the data do not rule them out. */
+/** Returns the suspects that other plausible models name and the best model does not, with their posterior probabilities, highest first. */
 function rivalsIn(others: readonly Weighed[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
   const named = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
   for (const { model, share } of others) {
-    if (model.logEvidence < best.logEvidence - SEPARATED) continue;
-    const own = model.suspects.filter(({ parts }) => parts.some((part) => !named.has(part)));
-    for (const suspect of own) rivals.set(suspect, (rivals.get(suspect) ?? 0) + share);
+    if (model.logEvidence < best.logEvidence - RULED_OUT_LOG_EVIDENCE) continue;
+    const newSuspects = model.suspects.filter(({ parts }) => parts.some((part) => !named.has(part)));
+    for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + share);
   }
   return [...rivals].toSorted(([, a], [, b]) => b - a);
 }
 
 /**
- * Judges one suspect of the best model by the others.
+ * Assesses one suspect of the best model (the most probable set of causes) by comparing that model with the others.
  *
- * @param certainty how sure the members of a group are
+ * @param certainty the probability that a group has exactly the right members; 1 for other suspects
  */
 export function judge(suspect: HypothesisGroup, best: Model, weighed: readonly Weighed[], certainty: number): Judgement {
   const share = Math.min(certainty, ...suspect.parts.map((part) => shareOf(part, weighed)));
   const rate = RATES[best.rates[best.suspects.indexOf(suspect)] ?? 0] ?? 0;
   const others = weighed.filter(({ model, parts }) => model !== best && !suspect.parts.every((part) => parts.has(part)));
-  const isClose = others.some(
-    ({ model }) => model.suspects.length <= best.suspects.length && model.logEvidence > best.logEvidence - MARGIN,
+  const hasCloseCompetitor = others.some(
+    ({ model }) => model.suspects.length <= best.suspects.length && model.logEvidence > best.logEvidence - MIN_LOG_EVIDENCE_MARGIN,
   );
-  if (share >= SURE && !isClose) return { suspect, isSure: true, rate, share, rivals: [] };
+  if (share >= MIN_SURE_POSTERIOR && !hasCloseCompetitor) return { suspect, isSure: true, rate, share, rivals: [] };
   const rivals: HypothesisGroup[] = [];
   let covered = share;
-  for (const [rival, own] of rivalsIn(others, best)) {
-    const isEnough = covered >= COVERED && rivals.length > 0;
-    if (isEnough || own < MIN_SHARE || rivals.length >= MAX_RIVALS) break;
+  for (const [rival, posterior] of rivalsIn(others, best)) {
+    const isEnough = covered >= CREDIBLE_SET_POSTERIOR && rivals.length > 0;
+    if (isEnough || posterior < MIN_RIVAL_POSTERIOR || rivals.length >= MAX_RIVALS) break;
     rivals.push(rival);
-    covered += own;
+    covered += posterior;
   }
   return { suspect, isSure: false, rate, share, rivals };
 }

@@ -1,6 +1,6 @@
 import type { Level } from './observation.js';
 
-/** Gives every level a number, its place, in the order in which they are met. */
+/** Numbers factor levels (such as node aisbf-2) in the order in which they first appear, so that they can be stored in typed arrays. */
 export interface LevelIndex<F extends string> {
   readonly levels: readonly Level<F>[];
   placeOf(level: Level<F>): number;
@@ -9,22 +9,22 @@ export interface LevelIndex<F extends string> {
 
 export function levelIndex<F extends string>(): LevelIndex<F> {
   const levels: Level<F>[] = [];
-  const places = new Map<F, Map<string, number>>();
+  const indexesByFactor = new Map<F, Map<string, number>>();
   return {
     levels,
     placeOf: ({ factor, level }) => {
-      let own = places.get(factor);
-      if (own === undefined) {
-        own = new Map();
-        places.set(factor, own);
+      let indexes = indexesByFactor.get(factor);
+      if (indexes === undefined) {
+        indexes = new Map();
+        indexesByFactor.set(factor, indexes);
       }
-      let place = own.get(level);
-      if (place === undefined) {
-        place = levels.push({ factor, level }) - 1;
-        own.set(level, place);
+      let index = indexes.get(level);
+      if (index === undefined) {
+        index = levels.push({ factor, level }) - 1;
+        indexes.set(level, index);
       }
-      return place;
+      return index;
     },
-    ofFactor: (factor) => [...(places.get(factor)?.values() ?? [])],
+    ofFactor: (factor) => [...(indexesByFactor.get(factor)?.values() ?? [])],
   };
 }

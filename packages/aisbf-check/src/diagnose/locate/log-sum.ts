@@ -1,16 +1,16 @@
-/** The logarithm of the sum of numbers given as logarithms, without leaving the range of numbers. */
+/** Returns log(sum(exp(x))) without overflow or underflow. */
 export function logOfSum(logs: ArrayLike<number>): number {
-  let most = Number.NEGATIVE_INFINITY;
-  for (let at = 0; at < logs.length; at += 1) most = Math.max(most, logs[at] ?? 0);
-  if (most === Number.NEGATIVE_INFINITY) return most;
+  let max = Number.NEGATIVE_INFINITY;
+  for (let at = 0; at < logs.length; at += 1) max = Math.max(max, logs[at] ?? 0);
+  if (max === Number.NEGATIVE_INFINITY) return max;
   let sum = 0;
-  for (let at = 0; at < logs.length; at += 1) sum += Math.exp((logs[at] ?? 0) - most);
-  return most + Math.log(sum);
+  for (let at = 0; at < logs.length; at += 1) sum += Math.exp((logs[at] ?? 0) - max);
+  return max + Math.log(sum);
 }
 
-/** The logarithm of the number of ways to choose `size` of `all`. */
-export function logOfChoices(all: number, size: number): number {
+/** Returns the logarithm of the binomial coefficient "`total` choose `size`". */
+export function logOfChoices(total: number, size: number): number {
   let sum = 0;
-  for (let at = 0; at < size; at += 1) sum += Math.log((all - at) / (at + 1));
+  for (let at = 0; at < size; at += 1) sum += Math.log((total - at) / (at + 1));
   return sum;
 }

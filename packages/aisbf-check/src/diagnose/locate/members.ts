@@ -1,12 +1,15 @@
-/** The strata that a hypothesis may have touched, in ascending order, each with the place of its share in {@link ShareTable.values}. */
+/**
+ * The strata (sets of requests with the same factor levels) that are exposed to a suspected cause, in ascending order. `shares` holds, for
+ * each of them, the index of its exposure probability in {@link ShareTable.values}.
+ */
 export interface Members {
   readonly strata: Int32Array;
   readonly shares: Uint16Array;
-  /** How many of them have failures: these come first. */
+  /** The number of strata that have failures. They come first. */
   readonly failing: number;
 }
 
-/** Distinct chances that a request met a hypothesis. There are few, so sums over strata are kept for each of them. */
+/** Interns exposure shares: the probabilities that a request was exposed to a cause. Few are distinct, so sums can be kept for each value. */
 export interface ShareTable {
   readonly values: readonly number[];
   placeOf(share: number): number;
@@ -14,18 +17,18 @@ export interface ShareTable {
 
 export function shareTable(): ShareTable {
   const values: number[] = [];
-  const places = new Map<number, number>();
+  const indexes = new Map<number, number>();
   return {
     values,
     placeOf: (share) => {
-      // Products of the same factors in another order differ in their last digit.
+      // Rounding hides the floating-point error between products of the same numbers in a different order.
       const rounded = Math.fround(share);
-      const place = places.get(rounded) ?? values.length;
-      if (place === values.length) {
-        places.set(rounded, place);
+      const index = indexes.get(rounded) ?? values.length;
+      if (index === values.length) {
+        indexes.set(rounded, index);
         values.push(share);
       }
-      return place;
+      return index;
     },
   };
 }

@@ -5,58 +5,58 @@ import { dividedBy, type Partition, type Patterns, patternsWith, undivided } fro
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
-/** A set of suspects as the whole explanation. */
+/** A set of suspected causes, with their fitted failure rates, as the explanation of all failures. */
 export interface Model extends Fit {
-  /** `rates` are in the order of these. */
+  /** `rates` has the same order. */
   readonly suspects: readonly HypothesisGroup[];
-  /** The log of how likely model and data are together. */
+  /** The log joint probability of the model and the data: log prior plus log evidence. */
   readonly score: number;
 }
 
 export interface Models {
   of(suspects: readonly HypothesisGroup[]): Model;
-  /** A model and one more suspect. */
+  /** Returns the model with one more suspect. */
   extended(model: Model, suspect: HypothesisGroup): Model;
-  /** The strata as the suspects of a model divide them, in its order. */
+  /** Returns the strata (sets of requests with the same levels), grouped by their exposure to the model's suspects. */
   partitionOf(model: Model): Partition;
-  /** Every model looked at so far. */
+  /** Returns every model that was fitted so far. */
   all(): readonly Model[];
 }
 
 const scoreOf = (suspects: readonly HypothesisGroup[], logEvidence: number): number =>
   suspects.reduce((sum, { logPrior }, at) => sum + logPrior + (at === 0 ? 0 : LOG_ANOTHER_CAUSE), logEvidence);
 
-const nameOf = (suspects: readonly HypothesisGroup[]): string =>
+const modelKey = (suspects: readonly HypothesisGroup[]): string =>
   suspects
     .map(({ id }) => id)
     .toSorted()
     .join('|');
 
-/** Fits each set of suspects once. */
+/** Creates a cache that fits each set of suspects only once. */
 export function modelsOf<F extends string>(strata: Strata<F>, shares: ShareTable): Models {
-  const known = new Map<string, Model>();
+  const cache = new Map<string, Model>();
   const partitions = new Map<Model, Partition>();
-  const fitted = (suspects: readonly HypothesisGroup[], patternsOf: () => Patterns): Model => {
-    const name = nameOf(suspects);
-    const model = known.get(name);
+  const fitOnce = (suspects: readonly HypothesisGroup[], patternsOf: () => Patterns): Model => {
+    const key = modelKey(suspects);
+    const model = cache.get(key);
     if (model !== undefined) return model;
-    const found = fitRates(patternsOf());
-    const made = { ...found, suspects, score: scoreOf(suspects, found.logEvidence) };
-    known.set(name, made);
-    return made;
+    const fit = fitRates(patternsOf());
+    const newModel = { ...fit, suspects, score: scoreOf(suspects, fit.logEvidence) };
+    cache.set(key, newModel);
+    return newModel;
   };
-  const whole = undivided(strata);
+  const initialPartition = undivided(strata);
   const partitionBy = (suspects: readonly HypothesisGroup[]): Partition =>
-    suspects.reduce((partition, suspect) => dividedBy(partition, suspect, strata, shares), whole);
+    suspects.reduce((partition, suspect) => dividedBy(partition, suspect, strata, shares), initialPartition);
   const partitionOf = (model: Model): Partition => {
     const partition = partitions.get(model) ?? partitionBy(model.suspects);
     partitions.set(model, partition);
     return partition;
   };
   return {
-    of: (suspects) => fitted(suspects, () => partitionBy(suspects).patterns),
-    extended: (model, suspect) => fitted([...model.suspects, suspect], () => patternsWith(partitionOf(model), suspect, strata, shares)),
+    of: (suspects) => fitOnce(suspects, () => partitionBy(suspects).patterns),
+    extended: (model, suspect) => fitOnce([...model.suspects, suspect], () => patternsWith(partitionOf(model), suspect, strata, shares)),
     partitionOf,
-    all: () => [...known.values()],
+    all: () => [...cache.values()],
   };
 }

@@ -1,19 +1,19 @@
-/** One level of one factor: node aisbf-2, route quick. */
+/** One value (level) of a variable (factor) by which requests are compared, such as node aisbf-2 or route quick. */
 export interface Level<F extends string> {
   readonly factor: F;
   readonly level: string;
 }
 
-/** A level that requests met, or may have met. */
+/** A level that requests were exposed to, or may have been. */
 export interface Met<F extends string> extends Level<F> {
-  /** The chance that a request met it, where a rotation chose among several. 1 unless given. */
+  /** The probability of exposure (default: 1). It is lower if a rotation chose among several providers. */
   readonly share?: number;
 }
 
-/** What requests that met the same levels came back with. */
+/** The input of the statistical engine: `failed` out of `of` requests with the same levels failed. */
 export interface Observation<F extends string> {
   readonly met: readonly Met<F>[];
-  /** Factors whose level is not known here, such as the node behind a balancer that names none: each known level is as likely. */
+  /** Factors whose level is unknown, such as the node behind a balancer that names none. Each known level counts as equally likely. */
   readonly unknown?: readonly F[];
   readonly failed: number;
   readonly of: number;

@@ -2,7 +2,10 @@ import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
-/** Strata that several suspects touch with the same shares fail alike under these suspects, whatever their rates are: one pattern. */
+/**
+ * Failure counts by exposure pattern. A stratum is a set of requests with the same factor levels. Strata with the same exposure share for
+ * every suspect have the same failure probability, so they are pooled into one pattern, which makes fitting cheap.
+ */
 export interface Patterns {
   readonly count: number;
   readonly suspects: number;
@@ -10,11 +13,11 @@ export interface Patterns {
   readonly shares: Float64Array;
   readonly failed: Float64Array;
   readonly passed: Float64Array;
-  /** How many strata each has. */
+  /** The number of strata in each pattern. */
   readonly strata: Int32Array;
 }
 
-/** All strata by the patterns that some suspects make of them. */
+/** The assignment of all strata to the exposure patterns of some suspects. */
 export interface Partition {
   readonly suspects: readonly HypothesisGroup[];
   readonly patterns: Patterns;
@@ -22,7 +25,7 @@ export interface Partition {
   readonly of: Int32Array;
 }
 
-/** One pattern, which nobody touches. */
+/** Returns the partition without suspects, which has a single pattern. */
 export function undivided<F extends string>(strata: Strata<F>): Partition {
   const sum = (counts: Float64Array): Float64Array => Float64Array.of(counts.reduce((all, count) => all + count, 0));
   const patterns = {
@@ -38,23 +41,24 @@ export function undivided<F extends string>(strata: Strata<F>): Partition {
 
 interface Division {
   readonly patterns: Patterns;
-  /** The new pattern of what was in pattern `p`: untouched at `p * width`, touched with the share at place `s` at `p * width + 1 + s`. */
+  /** Maps old pattern `p` to its new patterns: index `p * width` for unexposed strata, `p * width + 1 + s` for those with share index `s`. */
   readonly places: Int32Array;
   readonly width: number;
 }
 
+/** Splits each pattern by the exposure to one more suspect. */
 function divide<F extends string>(partition: Partition, { members }: HypothesisGroup, strata: Strata<F>, shares: ShareTable): Division {
   const { patterns, of } = partition;
   const width = shares.values.length + 1;
   const counts = { failed: new Float64Array(patterns.count * width), passed: new Float64Array(patterns.count * width) };
   const size = new Int32Array(patterns.count * width);
-  const add = (place: number, failed: number, passed: number, number: number): void => {
-    counts.failed[place] = (counts.failed[place] ?? 0) + failed;
-    counts.passed[place] = (counts.passed[place] ?? 0) + passed;
-    size[place] = (size[place] ?? 0) + number;
+  const add = (slot: number, failed: number, passed: number, stratumCount: number): void => {
+    counts.failed[slot] = (counts.failed[slot] ?? 0) + failed;
+    counts.passed[slot] = (counts.passed[slot] ?? 0) + passed;
+    size[slot] = (size[slot] ?? 0) + stratumCount;
   };
-  patterns.strata.forEach((number, pattern) => {
-    add(pattern * width, patterns.failed[pattern] ?? 0, patterns.passed[pattern] ?? 0, number);
+  patterns.strata.forEach((stratumCount, pattern) => {
+    add(pattern * width, patterns.failed[pattern] ?? 0, patterns.passed[pattern] ?? 0, stratumCount);
   });
   for (let at = 0; at < members.strata.length; at += 1) {
     const stratum = members.strata[at] ?? 0;
@@ -63,31 +67,31 @@ function divide<F extends string>(partition: Partition, { members }: HypothesisG
     add(pattern, -failed, -passed, -1);
     add(pattern + 1 + (members.shares[at] ?? 0), failed, passed, 1);
   }
-  const used = [...size.keys()].filter((place) => (size[place] ?? 0) > 0);
+  const usedSlots = [...size.keys()].filter((place) => (size[place] ?? 0) > 0);
   const places = new Int32Array(size.length);
-  used.forEach((place, at) => {
+  usedSlots.forEach((place, at) => {
     places[place] = at;
   });
-  const shareOf = (place: number, suspect: number): number =>
+  const shareOf = (slot: number, suspect: number): number =>
     suspect < patterns.suspects
-      ? (patterns.shares[Math.floor(place / width) * patterns.suspects + suspect] ?? 0)
-      : (shares.values[(place % width) - 1] ?? 0);
+      ? (patterns.shares[Math.floor(slot / width) * patterns.suspects + suspect] ?? 0)
+      : (shares.values[(slot % width) - 1] ?? 0);
   const suspects = Array.from({ length: patterns.suspects + 1 }, (_, suspect) => suspect);
   return {
     patterns: {
-      count: used.length,
+      count: usedSlots.length,
       suspects: suspects.length,
-      shares: Float64Array.from(used.flatMap((place) => suspects.map((suspect) => shareOf(place, suspect)))),
-      failed: Float64Array.from(used, (place) => counts.failed[place] ?? 0),
-      passed: Float64Array.from(used, (place) => counts.passed[place] ?? 0),
-      strata: Int32Array.from(used, (place) => size[place] ?? 0),
+      shares: Float64Array.from(usedSlots.flatMap((place) => suspects.map((suspect) => shareOf(place, suspect)))),
+      failed: Float64Array.from(usedSlots, (place) => counts.failed[place] ?? 0),
+      passed: Float64Array.from(usedSlots, (place) => counts.passed[place] ?? 0),
+      strata: Int32Array.from(usedSlots, (place) => size[place] ?? 0),
     },
     places,
     width,
   };
 }
 
-/** The patterns that one more suspect makes: the work is that of its own strata. */
+/** Returns the patterns after adding a suspect. It visits only the strata of that suspect. */
 export const patternsWith = <F extends string>(
   partition: Partition,
   suspect: HypothesisGroup,
@@ -95,7 +99,7 @@ export const patternsWith = <F extends string>(
   shares: ShareTable,
 ): Patterns => divide(partition, suspect, strata, shares).patterns;
 
-/** The partition that one more suspect makes. */
+/** Returns the partition after adding a suspect. */
 export function dividedBy<F extends string>(
   partition: Partition,
   suspect: HypothesisGroup,

@@ -3,25 +3,25 @@ import type { Model } from './models.js';
 
 const partsOf = ({ suspects }: Model): ReadonlySet<string> => new Set(suspects.flatMap(({ parts }) => parts));
 
-/** A model with its share of the posterior. */
+/** A model (a set of suspected causes) with its posterior probability, `share`. */
 export interface Weighed {
   readonly model: Model;
-  /** The parts of all its suspects. */
+  /** The components that its suspects name. */
   readonly parts: ReadonlySet<string>;
   readonly share: number;
 }
 
-/** Models less likely than one in a million against the best change no result. */
-const NEGLIGIBLE = 14;
+/** A model whose log score is this far below the best (about 1 in a million) changes no result. */
+const NEGLIGIBLE_LOG_RATIO = 14;
 
-/** The share of each model among all that were looked at, likeliest first. */
+/** Normalizes the scores of the models to posterior probabilities, and returns the most probable first. */
 export function weigh(models: readonly Model[]): readonly Weighed[] {
   const top = models.reduce((most, { score }) => Math.max(most, score), Number.NEGATIVE_INFINITY);
-  const kept = models.filter(({ score }) => score > top - NEGLIGIBLE).toSorted((a, b) => b.score - a.score);
-  const all = logOfSum(kept.map(({ score }) => score));
-  return kept.map((model) => ({ model, parts: partsOf(model), share: Math.exp(model.score - all) }));
+  const kept = models.filter(({ score }) => score > top - NEGLIGIBLE_LOG_RATIO).toSorted((a, b) => b.score - a.score);
+  const logTotal = logOfSum(kept.map(({ score }) => score));
+  return kept.map((model) => ({ model, parts: partsOf(model), share: Math.exp(model.score - logTotal) }));
 }
 
-/** The share of the models that name a part. */
+/** Returns the total posterior probability of the models that name a component. */
 export const shareOf = (part: string, weighed: readonly Weighed[]): number =>
   weighed.reduce((sum, { parts, share }) => (parts.has(part) ? sum + share : sum), 0);

@@ -13,79 +13,79 @@ export interface Field {
 
 interface Proposal {
   readonly suspect: HypothesisGroup;
-  /** What it adds to the score, about. */
+  /** The estimated increase of the model's score. */
   readonly gain: number;
 }
 
-function highest(gains: Float64Array): number {
-  let most = Number.NEGATIVE_INFINITY;
-  for (let rate = 0; rate < gains.length; rate += 1) most = Math.max(most, (gains[rate] ?? 0) + (logPriorOfRates[rate] ?? 0));
-  return most;
+function maxGainWithPrior(gains: Float64Array): number {
+  let max = Number.NEGATIVE_INFINITY;
+  for (let rate = 0; rate < gains.length; rate += 1) max = Math.max(max, (gains[rate] ?? 0) + (logPriorOfRates[rate] ?? 0));
+  return max;
 }
 
-/** So many sets are fitted around one at most. */
+/** The most extensions of one model that are fitted. */
 const MAX_TRIED = 16;
 
-/** What adds less than this is not even a rival. */
-const USELESS = -2;
+/** A suspect whose gain cannot reach this is not even a rival. */
+const MIN_USEFUL_GAIN = -2;
 
-/** The best of many without sorting them all. */
+/** Returns the top `count` proposals, and any that tie with the last. */
 function bestOf(proposals: readonly Proposal[], count: number): readonly Proposal[] {
-  const least =
+  const cutoff =
     Float64Array.from(proposals, ({ gain }) => gain)
       .sort()
       .at(-count) ?? Number.NEGATIVE_INFINITY;
-  return proposals.filter(({ gain }) => gain >= least).toSorted((a, b) => b.gain - a.gain);
+  return proposals.filter(({ gain }) => gain >= cutoff).toSorted((a, b) => b.gain - a.gain);
 }
 
-/** What could be added to a model, best first; looked for once for each model. */
+/** Returns a cached function that lists the suspects worth adding to a model, best first. */
 function proposer({ suspects, groups, gainsOf }: Field): (model: Model) => readonly Proposal[] {
-  const known = new Map<Model, readonly Proposal[]>();
+  const cache = new Map<Model, readonly Proposal[]>();
   const buffer = new Float64Array(logPriorOfRates.length);
   const propose = (model: Model): readonly Proposal[] => {
     const gains = gainsOf(model);
     const proposals: Proposal[] = [];
     for (const suspect of suspects) {
-      if (suspect.failures * gains.perFailure + suspect.logPrior < USELESS || model.suspects.includes(suspect)) continue;
-      proposals.push({ suspect, gain: highest(gains.of(suspect.members, buffer)) + suspect.logPrior });
+      if (suspect.failures * gains.perFailure + suspect.logPrior < MIN_USEFUL_GAIN || model.suspects.includes(suspect)) continue;
+      proposals.push({ suspect, gain: maxGainWithPrior(gains.of(suspect.members, buffer)) + suspect.logPrior });
     }
     proposals.push(...groups.propose(gains).filter(({ suspect }) => !model.suspects.includes(suspect)));
     return bestOf(proposals, MAX_TRIED + 1);
   };
   return (model) => {
-    const proposals = known.get(model) ?? propose(model);
-    known.set(model, proposals);
+    const proposals = cache.get(model) ?? propose(model);
+    cache.set(model, proposals);
     return proposals;
   };
 }
 
-/** Gains are estimates, and rough ones for many requests: so many are fitted in any case. */
+/** This many proposals are always fitted, because the gains are only rough estimates when there are many requests. */
 const MIN_TRIED = 4;
 
-/** Those worth a fit: the first `most`, as far as they are not hopeless against the best. */
-const promising = (proposals: readonly Proposal[], most: number, within: number): readonly HypothesisGroup[] =>
+/** Returns the suspects worth fitting: up to `limit`, whose gain is within `maxGap` of the best. */
+const promising = (proposals: readonly Proposal[], limit: number, maxGap: number): readonly HypothesisGroup[] =>
   proposals
-    .slice(0, most)
-    .filter(({ gain }, at) => at < MIN_TRIED || gain >= (proposals[0]?.gain ?? 0) - within)
+    .slice(0, limit)
+    .filter(({ gain }, at) => at < MIN_TRIED || gain >= (proposals[0]?.gain ?? 0) - maxGap)
     .map(({ suspect }) => suspect);
 
-const best = (models: readonly Model[]): Model | undefined =>
-  models.reduce<Model | undefined>((most, model) => (most === undefined || model.score > most.score ? model : most), undefined);
+const bestModel = (models: readonly Model[]): Model | undefined =>
+  models.reduce<Model | undefined>((leader, model) => (leader === undefined || model.score > leader.score ? model : leader), undefined);
 
 const isEverything = ({ id }: HypothesisGroup): boolean => id === EVERYTHING;
 
-/** The models with one more suspect, the promising ones. */
-type Extensions = (model: Model, most: number, within: number) => readonly Model[];
+/** Fits the promising models that have one more suspect. */
+type Extensions = (model: Model, limit: number, maxGap: number) => readonly Model[];
 
-const WIDTH = 5;
+const BEAM_WIDTH = 5;
 
-/** Adds cause after cause to the few best sets: a beam search. */
-function grow(empty: Model, extensionsOf: Extensions): Model {
+/** Runs a beam search that adds one cause at a time to the best models so far. */
+function beamSearch(empty: Model, extensionsOf: Extensions): Model {
   let beam: readonly Model[] = [empty];
   let found = empty;
   for (let size = 1; size <= MAX_CAUSES; size += 1) {
     const next = beam.flatMap((model) => extensionsOf(model, size === 1 ? MAX_TRIED : 8, 25));
-    beam = [...new Set(next)].toSorted((a, b) => b.score - a.score).slice(0, WIDTH);
+    beam = [...new Set(next)].toSorted((a, b) => b.score - a.score).slice(0, BEAM_WIDTH);
     const [top] = beam;
     if (top === undefined || (size > 1 && top.score < found.score - 3)) break;
     if (top.score > found.score) found = top;
@@ -93,11 +93,11 @@ function grow(empty: Model, extensionsOf: Extensions): Model {
   return found;
 }
 
-/** Sets that differ from a model by one step: a cause less, another in its place, one in place of two, one more. */
+/** Returns the models one step away: a cause is removed, one is replaced, two are replaced by one, or one is added. */
 function neighboursOf(model: Model, { models }: Field, extensionsOf: Extensions): readonly Model[] {
   const { suspects } = model;
-  const around = (base: Model, most: number, within: number): readonly Model[] => [base, ...extensionsOf(base, most, within)];
-  const without = (...left: readonly HypothesisGroup[]): Model => models.of(suspects.filter((suspect) => !left.includes(suspect)));
+  const around = (base: Model, limit: number, maxGap: number): readonly Model[] => [base, ...extensionsOf(base, limit, maxGap)];
+  const without = (...removed: readonly HypothesisGroup[]): Model => models.of(suspects.filter((suspect) => !removed.includes(suspect)));
   return [
     ...suspects.flatMap((suspect) => around(without(suspect), 12, 12)),
     ...suspects.flatMap((one, at) => suspects.slice(0, at).flatMap((other) => around(without(one, other), 6, 25))),
@@ -107,10 +107,10 @@ function neighboursOf(model: Model, { models }: Field, extensionsOf: Extensions)
 
 const MAX_STEPS = 8;
 
-function climb(start: Model, neighbours: (model: Model) => readonly Model[]): Model {
+function hillClimb(start: Model, neighbours: (model: Model) => readonly Model[]): Model {
   let found = start;
   for (let step = 0; step < MAX_STEPS; step += 1) {
-    const next = best(neighbours(found));
+    const next = bestModel(neighbours(found));
     if (next === undefined || next.score <= found.score) break;
     found = next;
   }
@@ -118,34 +118,24 @@ function climb(start: Model, neighbours: (model: Model) => readonly Model[]): Mo
 }
 
 /**
- * Looks for the set of suspects that explains the counts best. All sets that it fits on its way remain in the models. That everything fails in
- * part explains a little of several causes at once and would lead away from them, so it is a start of its own.
+ * Finds the model (set of suspected causes) that best explains the failure counts, by beam search and then hill climbing. Every fitted model
+ * stays in `models`. "Everything fails sometimes" partly mimics several causes and would mislead the beam search, so it is a separate start.
  */
-export function search(field: Field): Model {
-  const { models, suspects } = field;
-  const proposalsFor = proposer(field);
+export function search(space: Field): Model {
+  const { models, suspects } = space;
+  const proposalsFor = proposer(space);
   const extensions =
     (isAllowed: (suspect: HypothesisGroup) => boolean): Extensions =>
-    (model, most, within) =>
+    (model, limit, maxGap) =>
       promising(
         proposalsFor(model).filter(({ suspect }) => isAllowed(suspect)),
-        most,
-        within,
+        limit,
+        maxGap,
       ).map((suspect) => models.extended(model, suspect));
-  const grown = grow(
-    models.of([]),
-    extensions((suspect) => !isEverything(suspect)),
-  );
+  const componentExtensions = extensions((suspect) => !isEverything(suspect));
+  const allExtensions = extensions(() => true);
+  const grown = beamSearch(models.of([]), componentExtensions);
   const starts = [grown, ...suspects.filter(isEverything).map((suspect) => models.of([suspect]))];
-  return starts
-    .map((start) =>
-      climb(start, (model) =>
-        neighboursOf(
-          model,
-          field,
-          extensions(() => true),
-        ),
-      ),
-    )
-    .reduce((most, model) => (model.score > most.score ? model : most));
+  const localMaxima = starts.map((start) => hillClimb(start, (model) => neighboursOf(model, space, allExtensions)));
+  return localMaxima.reduce((leader, model) => (model.score > leader.score ? model : leader));
 }

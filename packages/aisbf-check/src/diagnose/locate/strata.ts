@@ -2,8 +2,8 @@ import { type LevelIndex, levelIndex } from './level-index.js';
 import type { Level, Observation } from './observation.js';
 
 /**
- * Requests that met the same levels are one stratum. Strata with failures come first, so that whoever looks at failures alone can stop
- * after `failing` of them.
+ * Request counts by stratum. A stratum holds the requests that have the same factor levels (node, route, identity and so on). The first
+ * `failing` strata are those with failures, so a loop over failures can stop early.
  */
 export interface Strata<F extends string> {
   readonly levels: readonly Level<F>[];
@@ -11,14 +11,14 @@ export interface Strata<F extends string> {
   readonly failing: number;
   readonly failed: Float64Array;
   readonly passed: Float64Array;
-  /** The stratum of each observation, where it has failures. */
+  /** The stratum of each observation, or undefined if that stratum has no failures. */
   readonly of: readonly (number | undefined)[];
   readonly met: Met;
-  /** For each stratum what stands for the levels that nobody knows. */
+  /** For each stratum, the possible levels of the factors whose level is unknown. */
   readonly guesses: readonly (readonly Guess[])[];
 }
 
-/** The levels (by their places) and shares that stratum `s` met for sure or by a rotation's choice are those from `starts[s]` to `ends[s]`. */
+/** The level indexes and exposure probabilities of all strata, in flat arrays. Those of stratum `s` run from `starts[s]` to `ends[s]`. */
 export interface Met {
   readonly starts: Int32Array;
   readonly ends: Int32Array;
@@ -31,33 +31,33 @@ export interface Guess {
   readonly share: number;
 }
 
-/** How alike requests of one stratum fail: the intra-class correlation. */
-const CORRELATION = 0.02;
+/** The assumed correlation between the outcomes of requests in one stratum. */
+const INTRACLASS_CORRELATION = 0.02;
 
 /**
- * Requests that are alike do not fail independently, so many of them say less than as many different ones: the design effect of Kish (1965),
- * Survey Sampling, 5.4.
+ * Returns the weight of one request in a stratum. Identical requests do not fail independently, so their effective sample size is smaller:
+ * the design effect of Kish (1965), Survey Sampling, 5.4.
  */
-const worthOfOne = (requests: number): number => 1 / (1 + (requests - 1) * CORRELATION);
+const requestWeight = (requests: number): number => 1 / (1 + (requests - 1) * INTRACLASS_CORRELATION);
 
 function guesser<F extends string>(index: LevelIndex<F>): (unknown: readonly F[]) => readonly Guess[] {
-  const known = new Map<string, readonly Guess[]>();
+  const cache = new Map<string, readonly Guess[]>();
   return (unknown) => {
-    const name = unknown.join();
+    const key = unknown.join();
     const guesses =
-      known.get(name) ??
+      cache.get(key) ??
       unknown.flatMap((factor) => {
         const all = index.ofFactor(factor);
         return all.map((level) => ({ level, share: 1 / all.length }));
       });
-    known.set(name, guesses);
+    cache.set(key, guesses);
     return guesses;
   };
 }
 
 const NONE: readonly never[] = [];
 
-interface Counted<F extends string> {
+interface StratumCounts<F extends string> {
   readonly start: number;
   readonly end: number;
   readonly unknown: readonly F[];
@@ -65,46 +65,46 @@ interface Counted<F extends string> {
   of: number;
 }
 
-/** Counts requests with the same levels together. */
+/** Pools the observations that have the same levels into strata. */
 export function stratify<F extends string>(observations: readonly Observation<F>[]): Strata<F> {
   const index = levelIndex<F>();
-  const most = observations.reduce((sum, { met }) => sum + met.length, 0);
-  const [levels, shares] = [new Int32Array(most), new Float64Array(most)];
-  const strata = new Map<string, Counted<F>>();
+  const capacity = observations.reduce((sum, { met }) => sum + met.length, 0);
+  const [levels, shares] = [new Int32Array(capacity), new Float64Array(capacity)];
+  const strata = new Map<string, StratumCounts<F>>();
   let end = 0;
-  const own = observations.map(({ met, unknown = NONE, failed, of }) => {
+  const stratumByObservation = observations.map(({ met, unknown = NONE, failed, of }) => {
     const start = end;
-    let name = unknown.join();
-    for (const one of met) {
-      const [level, share] = [index.placeOf(one), one.share ?? 1];
+    let key = unknown.join();
+    for (const exposure of met) {
+      const [level, share] = [index.placeOf(exposure), exposure.share ?? 1];
       levels[end] = level;
       shares[end] = share;
       end += 1;
-      name += share === 1 ? ` ${level}` : ` ${level}*${share}`;
+      key += share === 1 ? ` ${level}` : ` ${level}*${share}`;
     }
-    const known = strata.get(name);
-    if (known === undefined) {
-      const made = { start, end, unknown, failed, of };
-      strata.set(name, made);
-      return made;
+    const existing = strata.get(key);
+    if (existing === undefined) {
+      const created = { start, end, unknown, failed, of };
+      strata.set(key, created);
+      return created;
     }
     end = start;
-    known.failed += failed;
-    known.of += of;
-    return known;
+    existing.failed += failed;
+    existing.of += of;
+    return existing;
   });
   const all = [...strata.values()];
-  const red = all.filter(({ failed }) => failed > 0);
-  const ordered = [...red, ...all.filter(({ failed, of }) => failed === 0 && of > 0)];
-  const places = new Map(red.map((stratum, place) => [stratum, place]));
+  const failingStrata = all.filter(({ failed }) => failed > 0);
+  const ordered = [...failingStrata, ...all.filter(({ failed, of }) => failed === 0 && of > 0)];
+  const failingIndexes = new Map(failingStrata.map((stratum, place) => [stratum, place]));
   const guess = guesser(index);
   return {
     levels: index.levels,
     size: ordered.length,
-    failing: red.length,
-    failed: Float64Array.from(ordered, ({ failed, of }) => failed * worthOfOne(of)),
-    passed: Float64Array.from(ordered, ({ failed, of }) => (of - failed) * worthOfOne(of)),
-    of: own.map((stratum) => places.get(stratum)),
+    failing: failingStrata.length,
+    failed: Float64Array.from(ordered, ({ failed, of }) => failed * requestWeight(of)),
+    passed: Float64Array.from(ordered, ({ failed, of }) => (of - failed) * requestWeight(of)),
+    of: stratumByObservation.map((stratum) => failingIndexes.get(stratum)),
     met: { starts: Int32Array.from(ordered, ({ start }) => start), ends: Int32Array.from(ordered, (one) => one.end), levels, shares },
     guesses: ordered.map(({ unknown }) => (unknown.length === 0 ? NONE : guess(unknown))),
   };

@@ -5,21 +5,21 @@ import type { Members, ShareTable } from './members.js';
 import type { Priors } from './priors.js';
 import type { Strata } from './strata.js';
 
-/** The name of the suspect, and of its part, that stands for all requests. */
+/** The id of the suspect that covers all requests. */
 export const EVERYTHING = '*';
 
-/** Hypotheses that no observation of this run separates, as one. */
+/** A suspect: a set of aliased hypotheses, which no observation of this run can distinguish. */
 export interface HypothesisGroup {
   readonly id: string;
-  /** The simplest of them, by the places of their levels; the first stands for all. */
+  /** The level indexes of the simplest hypotheses. The first represents the group. */
   readonly alternatives: readonly (readonly number[])[];
   /**
-   * What it names: a group of nodes as many parts as it has nodes, everything else one. Two suspects that differ only in where the cause shows
-   * name the same.
+   * The components that it blames: one part for each node of a node group, otherwise a single part. Suspects that differ only in the check
+   * where the cause is visible have the same parts.
    */
   readonly parts: readonly string[];
   readonly members: Members;
-  /** How many requests failed that it may have touched. */
+  /** The weighted number of failed requests that may have been exposed to it. */
   readonly failures: number;
   readonly logPrior: number;
 }
@@ -30,13 +30,13 @@ export function failuresOf({ strata, failing }: Members, failed: Float64Array): 
   return sum;
 }
 
-/** What a hypothesis names, without the levels that only say where the cause shows. */
+/** Returns a key for what a hypothesis blames, without the levels that only say where the cause is visible. */
 const partOf = (levels: readonly number[], isScope: (level: number) => boolean): string =>
   levels.filter((level) => !isScope(level)).join('+') || EVERYTHING;
 
 /**
- * Of the hypotheses that nothing separates only the simplest are named. The one with the largest share leads, since its rate can explain most; of
- * equals the one whose factors come first.
+ * Returns the aliased hypotheses with the fewest levels. The one with the largest exposure share comes first, because it can explain the
+ * most failures. The order of the factors breaks ties.
  */
 function simplestOf(members: readonly Projected[], rankOf: (hypothesis: Hypothesis) => number): readonly Hypothesis[] {
   const fewest = Math.min(...members.map(({ hypothesis }) => hypothesis.levels.length));
@@ -47,10 +47,9 @@ function simplestOf(members: readonly Projected[], rankOf: (hypothesis: Hypothes
 }
 
 /**
- * Every hypothesis that could explain a failure, with those that nothing separates as one.
+ * Returns the suspects: all hypotheses that could explain a failure, with aliased ones grouped together.
  *
- * @param factors in the order in which equals are named
- * @param scope the factor that says where a cause shows, not what it is
+ * The order of `factors` breaks ties. `scope` is the factor that says where a cause is visible and is no cause itself.
  */
 export function suspectsOf<F extends string>(
   hypotheses: readonly Hypothesis[],

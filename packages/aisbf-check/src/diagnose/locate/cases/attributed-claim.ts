@@ -17,8 +17,8 @@ import { mayBeChance } from './observations.js';
 
 const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
 
-/** Several of one factor are a group that fails alike. */
-function inWords(suspects: readonly Suspect[]): string {
+/** Formats suspects for a sentence, such as `nodes a, b with route quick`. Several suspects of one factor are a group that fails together. */
+function formatSuspects(suspects: readonly Suspect[]): string {
   const parts = factorsOf(suspects).map((factor) => {
     const levels = suspects.filter((suspect) => suspect.factor === factor).map(({ level }) => level);
     return factor === 'entry' ? briefly(levels) : `${factor}${levels.length > 1 ? 's' : ''} ${briefly(levels)}`;
@@ -26,7 +26,7 @@ function inWords(suspects: readonly Suspect[]): string {
   return parts.join(' with ');
 }
 
-/** The page of a pair speaks of nodes where nothing else is said. */
+/** Maps a factor to the text variant of the pair finding. The default text is about nodes. */
 const PAIR_VARIANTS = {
   node: undefined,
   identity: 'identity',
@@ -44,15 +44,15 @@ const TIED_PAIR_VARIANTS = {
   vantage: 'vantage-tied',
 } as const;
 
-/** What separates a pair from its rival: keep the half that both have, and change the other. */
+/** Returns the experiment that distinguishes a pair from its rival: keep the factor that both have, and change the other. */
 function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
   const factor = factorsOf(pair).findLast((one) => !factorsOf(rival).includes(one)) ?? pair.at(-1)?.factor ?? '';
-  const half = (isChanged: boolean): string => inWords(pair.filter((one) => (one.factor === factor) === isChanged));
+  const half = (isChanged: boolean): string => formatSuspects(pair.filter((one) => (one.factor === factor) === isChanged));
   return { factor, kept: half(false), changed: half(true) };
 }
 
-/** Suspects of one factor or of two, and the rivals that explain the same failures. */
-function correlated({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
+/** Returns the finding for suspects of 1 or 2 factors. Rivals are other suspects that explain the same failures. */
+function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
   const isPair = factorsOf(culprits).length > 1;
   const pair = whereOf(culprits);
   const [first] = rivals;
@@ -60,21 +60,21 @@ function correlated({ culprits, rivals }: Attribution, factor: (typeof countedFa
     return isPair
       ? { id: 'failures-correlate-with-pair', variant: PAIR_VARIANTS[factor], values: { pair } }
       : { id: `failures-correlate-with-${factor}`, variant: undefined };
-  const rival = inWords(first);
+  const rival = formatSuspects(first);
   return isPair
     ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, first) } }
-    : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: rivals.map(inWords).join(', or ') } };
+    : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: rivals.map(formatSuspects).join(', or ') } };
 }
 
-function correlatedWithStore({ level }: Suspect, { rivals }: Attribution): NamedFinding {
+function storeCorrelationFinding({ level }: Suspect, { rivals }: Attribution): NamedFinding {
   const id = 'failures-correlate-with-store';
   const isRedis = level === 'redis';
   if (rivals.length === 0) return { id, variant: isRedis ? 'redis' : undefined };
-  return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: rivals.map(inWords).join(', or ') } };
+  return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: rivals.map(formatSuspects).join(', or ') } };
 }
 
-/** A title has room for three. */
-const someOf = (checks: readonly string[]): string =>
+/** Lists checks for a title, which has room for 3. */
+const summarizeChecks = (checks: readonly string[]): string =>
   checks.length <= 3 ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
 
 /** Refines a finding whose failures are all the bare HTTP 500 of a node. */
@@ -113,7 +113,7 @@ function withConfoundedProvider(view: RunView, attribution: Attribution): Attrib
 }
 
 function findingOf(attribution: Attribution): NamedFinding {
-  const checks = someOf(unique(attribution.cells.map((testCase) => testCase.cell.check)));
+  const checks = summarizeChecks(unique(attribution.cells.map((testCase) => testCase.cell.check)));
   if (attribution.kind === 'everything')
     return {
       id: 'everything-fails',
@@ -121,27 +121,27 @@ function findingOf(attribution: Attribution): NamedFinding {
       values: { checks },
     };
   const [first] = attribution.culprits;
-  if (first?.factor === 'store') return correlatedWithStore(first, attribution);
+  if (first?.factor === 'store') return storeCorrelationFinding(first, attribution);
   const factor = countedFactors.find((one) => one === first?.factor);
-  if (factor !== undefined) return correlated(attribution, factor);
+  if (factor !== undefined) return correlationFinding(attribution, factor);
   const count = attribution.cells.length;
   return count === 1
     ? { id: 'unattributed', variant: 'one-failure', values: { checks } }
     : { id: 'unattributed', values: { checks, count } };
 }
 
-const codesOf = (attribution: Attribution): string => {
+const describeCodes = (attribution: Attribution): string => {
   const codes = unique(attribution.cells.map((testCase) => testCase.verdict.code));
   return codes.map((code) => `${attribution.cells.filter((testCase) => testCase.verdict.code === code).length} x ${code}`).join(', ');
 };
 
-/** What checks concluded, in their own sentences: the first for each code. */
+/** Returns the reasons of the failures that cannot be random, one for each result code. */
 function conclusionsOf({ cells }: Attribution): readonly string[] {
   const concluded = cells.filter((testCase) => failed(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
   return uniqBy(concluded, ({ verdict }) => verdict.code).map(({ verdict }) => verdict.reason);
 }
 
-function repeatsOf({ cells }: Attribution): readonly string[] {
+function describeRepeats({ cells }: Attribution): readonly string[] {
   const repeated = cells.flatMap(({ attempts }) => attempts ?? []);
   if (repeated.length === 0) return [];
   const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
@@ -150,15 +150,15 @@ function repeatsOf({ cells }: Attribution): readonly string[] {
   ];
 }
 
-const doubtsOf = ({ doubtful }: Attribution): readonly string[] =>
+const describeDoubtful = ({ doubtful }: Attribution): readonly string[] =>
   doubtful.length === 0 ? [] : [`possibly affected too: ${doubtful.map(({ level }) => level).join(', ')}`];
 
 const RULE = 'attribution';
 
-/** Whether a claim comes from the attribution. No rule makes findings like these. */
+/** True if a claim comes from the statistical attribution. No rule reports the same findings. */
 export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 
-/** States an attribution as a claim, so that it is counted, waived and reported like a rule's. */
+/** Converts a statistical attribution to a claim (a proposed finding), so that it is counted, waived and reported like that of a rule. */
 export function attributedClaim(view: RunView, located: Attribution): Claim {
   const attribution = withConfoundedProvider(view, located);
   const finding = findingOf(attribution);
@@ -166,11 +166,11 @@ export function attributedClaim(view: RunView, located: Attribution): Claim {
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
     facts: [
-      codesOf(attribution),
+      describeCodes(attribution),
       ...conclusionsOf(attribution),
       ...errorsInTheirWords(view, attribution.cells),
-      ...repeatsOf(attribution),
-      ...doubtsOf(attribution),
+      ...describeRepeats(attribution),
+      ...describeDoubtful(attribution),
     ],
     explains: attribution.cells,
     comparedWith: 'same-checks',

@@ -9,56 +9,60 @@ import { type Located, type LocatedCause, locate } from '../locate.js';
 import { type ComparedFactor, isFailure, isResting, mayBeChance, observationsOf } from './observations.js';
 import { componentsOf, everything, isComponent } from './suspect-components.js';
 
-/** What failures that no rule knew have in common. */
+/** The statistically most likely cause of some failures that no rule explains. */
 export interface Attribution {
   readonly kind: 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
   readonly culprits: readonly Suspect[];
+  /** Other sets of suspects that could explain the same failures. */
   readonly rivals: readonly (readonly Suspect[])[];
-  /** Of a group of suspects those that may or may not belong to it. */
+  /** The suspects whose membership in a failing group is uncertain. */
   readonly doubtful: readonly Suspect[];
-  /** The failures that it accounts for. */
+  /** The failed test cases that the cause explains. */
   readonly cells: readonly JudgedCase[];
 }
 
-/** The cause and its rivals, each by other names. Everything in part is no rival of a component: that is what nothing stands out of. */
+/**
+ * Returns the cause and its rivals without duplicates. The rival "everything" is dropped unless it is aliased with the cause (no observation
+ * distinguishes them), because it only means that no component stands out.
+ */
 function alternativesOf(
   { kind, cause, rivals }: Located<ComparedFactor>,
   namesOf: (cause: LocatedCause<ComparedFactor>) => readonly Suspect[],
 ): readonly (readonly Suspect[])[] {
   const named = new Map([cause, ...rivals].map(namesOf).map((suspects) => [JSON.stringify(suspects), suspects]));
-  return [...named.values()].filter((suspects, at) => at === 0 || kind === 'aliased' || !isEverything(suspects));
+  return [...named.values()].filter((suspects, index) => index === 0 || kind === 'aliased' || !isEverything(suspects));
 }
 
 /**
- * A route that reaches one provider, and that provider, are never apart. Where requests came as far as the provider, it is the likelier of the
- * two: a route that is wrong is refused before.
+ * Moves a provider ahead of the route that it is confounded with, if the requests reached the provider. A misconfigured route would have
+ * been rejected earlier.
  */
 function likeliestFirst(alternatives: readonly (readonly Suspect[])[], cases: readonly JudgedCase[]): readonly (readonly Suspect[])[] {
   const [first = []] = alternatives;
-  const cameToProvider = cases.every((testCase) => isProviderCode(testCase.verdict.code) || isResting(testCase));
-  if (!first.some(({ factor }) => factor === 'route') || !cameToProvider) return alternatives;
-  const rest = first.filter(({ factor }) => factor !== 'route');
+  const reachedProvider = cases.every((testCase) => isProviderCode(testCase.verdict.code) || isResting(testCase));
+  if (!first.some(({ factor }) => factor === 'route') || !reachedProvider) return alternatives;
+  const otherSuspects = first.filter(({ factor }) => factor !== 'route');
   const likelier = alternatives.find(
-    (one) =>
-      one.length === first.length &&
-      one.some(({ factor }) => factor === 'provider') &&
-      rest.every((own) => one.some(({ factor, level }) => factor === own.factor && level === own.level)),
+    (alternative) =>
+      alternative.length === first.length &&
+      alternative.some(({ factor }) => factor === 'provider') &&
+      otherSuspects.every((suspect) => alternative.some(({ factor, level }) => factor === suspect.factor && level === suspect.level)),
   );
   return likelier === undefined ? alternatives : [likelier, ...alternatives.filter((one) => one !== likelier)];
 }
 
 const isEverything = (suspects: readonly Suspect[]): boolean => suspects.some(({ factor }) => factor === 'everything');
 
-/** From this rate on everything fails; below it failures are spread over everything, and nothing stands out. */
-const ALL = 0.95;
+/** The lowest failure rate that counts as "everything fails". Below it, failures without a component stay unattributed. */
+const MIN_TOTAL_FAILURE_RATE = 0.95;
 
 function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedCase[], storesOf: StoresOf): Attribution {
   const { kind, doubtful, rate } = located;
-  const namesOf = (own: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(own, cells, storesOf);
+  const namesOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
   const [culprits = [], ...rivals] = likeliestFirst(alternativesOf(located, namesOf), cells);
-  // One response that is wrong may be chance: that it is all there is of its kind says nothing.
+  // A single wrong response may be random, even if it is the only one of its check.
   if (cells.length === 1 && cells.every(mayBeChance) && !located.cause.some(isComponent)) return unattributed(cells);
-  if (kind === 'unattributed' || (!located.cause.some(isComponent) && rate < ALL)) return unattributed(cells);
+  if (kind === 'unattributed' || (!located.cause.some(isComponent) && rate < MIN_TOTAL_FAILURE_RATE)) return unattributed(cells);
   return {
     kind: isEverything(culprits) ? 'everything' : kind === 'everything' ? 'attributed' : kind,
     culprits,
@@ -76,19 +80,19 @@ const unattributed = (cells: readonly JudgedCase[]): Attribution => ({
   cells,
 });
 
-/** A cause that shows in some checks only is located in each of them: it is still one. */
+/** Merges attributions with the same suspects. A cause that affects only some checks is located once for each of them. */
 export function merged(attributions: readonly Attribution[]): readonly Attribution[] {
   const bySuspects = new Map<string, Attribution>();
-  for (const one of attributions) {
-    const name = JSON.stringify(one.culprits);
-    const known = bySuspects.get(name);
-    bySuspects.set(name, known === undefined ? one : { ...known, cells: unique([...known.cells, ...one.cells]) });
+  for (const attribution of attributions) {
+    const key = JSON.stringify(attribution.culprits);
+    const known = bySuspects.get(key);
+    bySuspects.set(key, known === undefined ? attribution : { ...known, cells: unique([...known.cells, ...attribution.cells]) });
   }
   return [...bySuspects.values()];
 }
 
-/** Causes that name every node between them are one: what all nodes share. */
-function withoutEveryNode(attributions: readonly Attribution[], nodes: ReadonlySet<string>): readonly Attribution[] {
+/** Replaces attributions that together name every node with one attribution to "everything". */
+function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<string>): readonly Attribution[] {
   const onNodes = attributions.filter(({ culprits }) => culprits.every(({ factor }) => factor === 'node'));
   const named = new Set(onNodes.flatMap(({ culprits }) => culprits.map(({ level }) => level)));
   const [first] = onNodes;
@@ -103,20 +107,20 @@ function withoutEveryNode(attributions: readonly Attribution[], nodes: ReadonlyS
   return [all, ...attributions.filter((one) => !onNodes.includes(one))];
 }
 
-/** Several checks may judge one response. It has one cause, though that was located in only one of them. */
+/** Adds the unattributed failures that judge the same response as an attributed one. Several checks may judge one response. */
 function withSameResponses(found: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
   const located = new Set(found.flatMap((one) => one.cells));
-  const left = groupedBy(
+  const unattributedByResponse = groupedBy(
     cases.filter((testCase) => isFailure(testCase) && !located.has(testCase)),
     ({ verdict }) => verdict.evidence[0],
   );
-  return found.map((one) => ({
-    ...one,
-    cells: unique([...one.cells, ...one.cells.flatMap(({ verdict }) => left.get(verdict.evidence[0] ?? '') ?? [])]),
+  return found.map((attribution) => ({
+    ...attribution,
+    cells: unique([...attribution.cells, ...attribution.cells.flatMap(({ verdict }) => unattributedByResponse.get(verdict.evidence[0] ?? '') ?? [])]),
   }));
 }
 
-/** How test cases are compared. */
+/** The factors by which the statistical engine compares test cases. */
 export const comparison: LocateOptions<ComparedFactor> = {
   factors: [...countedFactors, 'store', 'check'],
   grouped: 'node',
@@ -126,52 +130,52 @@ export const comparison: LocateOptions<ComparedFactor> = {
 const isStore = ({ culprits: [first, ...more] }: Attribution): boolean => first?.factor === 'store' && more.length === 0;
 
 /**
- * A store that fails and nodes that fail at it are one cause. What is seen in a store itself has no node, so it cannot say whose work it is: if one node
- * fails at that store, it is that node's. If several do, it is the store's, and so is one more node that fails at nothing else.
+ * Merges a failing store with the nodes that fail when they use it. A failure seen in the store itself names no node. If only one node
+ * fails at the store, that node is the cause. If several do, the store is the cause, and it absorbs each node that fails nowhere else.
  */
-function withStoresMerged(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
-  const left = [...attributions];
+function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: StoresOf): readonly Attribution[] {
+  const result = [...attributions];
   for (const store of attributions.filter((one) => isStore(one) && one.cells.some((testCase) => servedNode(testCase) === undefined))) {
     const nodes = new Set(store.cells.flatMap((testCase) => servedNode(testCase) ?? []));
     if (nodes.size === 1) continue;
-    const needsIt = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === store.culprits[0]?.level);
-    const isOnlyThere = ({ cells }: Attribution): boolean => cells.every(needsIt);
-    const onNodes = left.filter(
-      (one) => one.culprits.some(({ factor }) => factor === 'node') && (nodes.size > 1 ? isOnlyThere(one) : one.cells.some(needsIt)),
+    const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === store.culprits[0]?.level);
+    const failsOnlyAtStore = ({ cells }: Attribution): boolean => cells.every(needsStore);
+    const onNodes = result.filter(
+      (attribution) => attribution.culprits.some(({ factor }) => factor === 'node') && (nodes.size > 1 ? failsOnlyAtStore(attribution) : attribution.cells.some(needsStore)),
     );
-    const cause = nodes.size > 1 ? undefined : onNodes.find((one) => one.culprits.length === 1 || !isOnlyThere(one));
-    const [kept, gone] = cause === undefined ? [store, onNodes] : [cause, [store]];
-    left[left.indexOf(kept)] = { ...kept, cells: unique([kept, ...gone].flatMap(({ cells }) => cells)) };
-    for (const one of gone) left.splice(left.indexOf(one), 1);
+    const cause = nodes.size > 1 ? undefined : onNodes.find((one) => one.culprits.length === 1 || !failsOnlyAtStore(one));
+    const [kept, absorbed] = cause === undefined ? [store, onNodes] : [cause, [store]];
+    result[result.indexOf(kept)] = { ...kept, cells: unique([kept, ...absorbed].flatMap(({ cells }) => cells)) };
+    for (const one of absorbed) result.splice(result.indexOf(one), 1);
   }
-  return left;
+  return result;
 }
 
 /**
- * A provider that one identity alone can reach fails with that identity. Where the identity fails elsewhere too, it is one cause.
+ * Merges a failing provider into a failing identity, if only that identity uses the provider.
  *
- * @param cases all that were compared, passes included
+ * @param cases all compared test cases, including those that passed
  */
-function withoutOwnProviders(attributions: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
-  const left = [...attributions];
-  for (const one of attributions) {
-    const [provider, another] = one.culprits;
+function mergePrivateProviders(attributions: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
+  const result = [...attributions];
+  for (const attribution of attributions) {
+    const [provider, another] = attribution.culprits;
     if (provider?.factor !== 'provider' || another !== undefined) continue;
     const users = new Set(cases.filter((testCase) => providersOf(testCase).includes(provider.level)).map(({ cell }) => cell.identity));
-    const at = left.findIndex(({ culprits: [own, ...more] }) => own?.factor === 'identity' && more.length === 0 && users.has(own.level));
-    const cause = left[at];
+    const identityIndex = result.findIndex(({ culprits: [suspect, ...more] }) => suspect?.factor === 'identity' && more.length === 0 && users.has(suspect.level));
+    const cause = result[identityIndex];
     if (users.size !== 1 || cause === undefined) continue;
-    left[at] = { ...cause, cells: unique([...cause.cells, ...one.cells]) };
-    left.splice(left.indexOf(one), 1);
+    result[identityIndex] = { ...cause, cells: unique([...cause.cells, ...attribution.cells]) };
+    result.splice(result.indexOf(attribution), 1);
   }
-  return left;
+  return result;
 }
 
 /**
- * Finds what the failing ones among `cells` (judged, passes included) have in common. One cause is one attribution, whatever number of checks it
- * shows in. Failures that no cause accounts for come last, as `unattributed`.
+ * Finds what the failed test cases have in common, by comparing them with those that passed. Returns one attribution for each cause,
+ * however many checks it affects. Failures without a cause come last, as `unattributed`.
  *
- * @param storesOf the shared stores that a test case needs; left out: none
+ * @param storesOf returns the shared stores that a test case needs (default: none)
  */
 export function attributeRemainder(
   cases: readonly JudgedCase[],
@@ -187,10 +191,10 @@ export function attributeRemainder(
     .filter(({ kind, cells: own }) => kind !== 'unattributed' && own.length > 0);
   const named = withSameResponses(found, cases);
   const explained = new Set(named.flatMap(({ cells: own }) => own));
-  const left = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
+  const unexplained = cases.filter((testCase) => isFailure(testCase) && !explained.has(testCase));
   const nodes = new Set(cases.flatMap((testCase) => servedNode(testCase) ?? []));
   return [
-    ...withoutOwnProviders(withStoresMerged(merged(withoutEveryNode(merged(named), nodes)), storesOf), cases),
-    ...(left.length === 0 ? [] : [unattributed(left)]),
+    ...mergePrivateProviders(mergeStoresWithNodes(merged(mergeAllNodes(merged(named), nodes)), storesOf), cases),
+    ...(unexplained.length === 0 ? [] : [unattributed(unexplained)]),
   ];
 }

@@ -7,7 +7,7 @@ import type { StoresOf } from '../../facts/needed-stores.js';
 import { metProviders, namedProviders } from '../../facts/served-provider.js';
 import type { Met, Observation } from '../observation.js';
 
-/** What test cases are compared by: the components on their path, and the check, since a cause may show in one check only. */
+/** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
 export type ComparedFactor = (typeof countedFactors)[number] | 'store' | 'check';
 
 interface Counts {
@@ -15,38 +15,38 @@ interface Counts {
   readonly of: number;
 }
 
-const countsIn = (share: Json): Counts => ({
-  failed: Math.max(numberIn(share, 'failed'), numberIn(share, 'lost')),
-  of: numberIn(share, 'of'),
+const countsIn = (entry: Json): Counts => ({
+  failed: Math.max(numberIn(entry, 'failed'), numberIn(entry, 'lost')),
+  of: numberIn(entry, 'of'),
 });
 
-/** What all test cases together tell of the components on the path of each. */
+/** The context that is needed to find the components on the path of a test case. */
 interface Paths {
   readonly storesOf: StoresOf;
   /** See {@link namedProviders}. */
   readonly named: ReadonlySet<string>;
 }
 
-/** What one node reads of the shared cache another has written: it may be wrong for either of them. */
-function metNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
+/** Returns the nodes that a test case involves. A read from the shared cache also involves the node that wrote the entry. */
+function involvedNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
   const writer = text(testCase, 'writer');
   return node !== undefined ? [node] : unique([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
 }
 
-function metLevels(
+function involvedLevels(
   testCase: JudgedCase,
   factor: (typeof countedFactors)[number],
   node: string | undefined,
   { named }: Paths,
 ): readonly string[] {
-  if (factor === 'node') return metNodes(testCase, node);
+  if (factor === 'node') return involvedNodes(testCase, node);
   return factor === 'provider' ? metProviders(testCase, named) : unique(levelsOf(testCase, factor));
 }
 
-function metBy(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly Met<ComparedFactor>[] {
+function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly Met<ComparedFactor>[] {
   const levels = countedFactors.flatMap((factor) => {
-    const own = metLevels(testCase, factor, node, paths);
-    return own.map((level) => ({ factor, level, share: 1 / own.length }));
+    const factorLevels = involvedLevels(testCase, factor, node, paths);
+    return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
   const { check, part = '' } = testCase.cell;
   const { byCheck, byToken } = paths.storesOf(testCase);
@@ -54,13 +54,13 @@ function metBy(testCase: JudgedCase, node: string | undefined, paths: Paths): re
     ...levels,
     ...unique([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),
     { factor: 'check', level: check },
-    // Several things are looked at in one check, and a cause may show in one of them.
+    // A check may have several parts, and a cause may affect only one of them.
     { factor: 'check', level: `${check}/${part}` },
   ];
 }
 
-/** A request through a balancer that does not say which node it chose. */
-const isOfAnyNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
+/** True if the request went through a balancer that does not name the node it chose. */
+const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
 
 const CHANCE_CODES: readonly string[] = [
   'no-answer',
@@ -73,61 +73,61 @@ const CHANCE_CODES: readonly string[] = [
   'store-unreachable',
 ] satisfies readonly ProbeCode[];
 
-/** What a node says of a provider only after it tried several times (docs/internals/aisbf/rotations.md, Attempts; docs/internals/aisbf/http.md). */
-const TRIED_CODES: readonly string[] = ['upstream-failed', 'in-cooldown'];
+/** A node reports these codes only after several attempts at a provider (docs/internals/aisbf/rotations.md, Attempts; docs/internals/aisbf/http.md). */
+const RETRIED_CODES: readonly string[] = ['upstream-failed', 'in-cooldown'];
 
-/** A single request may fail by chance. What a check concludes with a code of its own stands on several responses that agree. */
+/** True if the failure of a single request may be random. A code that is specific to a check rests on several consistent responses. */
 export const mayBeChance = ({ verdict }: JudgedCase): boolean =>
-  !TRIED_CODES.includes(verdict.code) && (isProviderCode(verdict.code) || CHANCE_CODES.includes(verdict.code));
+  !RETRIED_CODES.includes(verdict.code) && (isProviderCode(verdict.code) || CHANCE_CODES.includes(verdict.code));
 
-/** So many single failures is such a conclusion worth. */
-const CERTAIN = 3;
+/** A failure that cannot be random counts as this many failed requests. */
+const CERTAIN_FAILURE_WEIGHT = 3;
 
-/** One probe, or as many as the result tells of, by node where that is known. */
-function countedIn(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
-  /** Other counts than failures (refusals that are as they should be) do not agree with the result. */
+/** Converts a test case to observations. It uses the request counts of the result if there are any, per node if possible. */
+function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
+  // Counts that contradict the result are not failures. They may be expected rejections, for example.
   const agrees = (counts: readonly Counts[]): boolean =>
     counts.some(({ of }) => of > 0) && counts.some((own) => own.failed > 0) === isFailure(testCase);
   const byNode = Object.entries(map(testCase, 'byNode')).map(([node, counts]) => ({
-    met: metBy(testCase, node, paths),
+    met: exposuresOf(testCase, node, paths),
     ...countsIn(counts),
   }));
   if (agrees(byNode)) return byNode;
-  const own = { failed: Math.max(count(testCase, 'failed'), count(testCase, 'lost')), of: count(testCase, 'of') };
-  const worth = isFailure(testCase) && !mayBeChance(testCase) ? CERTAIN : 1;
+  const reported = { failed: Math.max(count(testCase, 'failed'), count(testCase, 'lost')), of: count(testCase, 'of') };
+  const weight = isFailure(testCase) && !mayBeChance(testCase) ? CERTAIN_FAILURE_WEIGHT : 1;
   const { failed, of } = testCase.attempts ?? { failed: isFailure(testCase) ? 1 : 0, of: 1 };
-  const counts = agrees([own]) ? own : { failed: failed * worth, of: of * worth };
-  return [{ met: metBy(testCase, undefined, paths), unknown, ...counts }];
+  const counts = agrees([reported]) ? reported : { failed: failed * weight, of: of * weight };
+  return [{ met: exposuresOf(testCase, undefined, paths), unknown, ...counts }];
 }
 
-/** What could not be told because a store did not let us in is a failure of that store. */
+/** A test case that is inconclusive with one of these codes counts as a failure of the store. */
 const STORE_CODES: readonly string[] = ['store-unreachable', 'store-access', 'query-failed'] satisfies readonly ProbeCode[];
 
 const isStoreFailure = ({ verdict }: JudgedCase): boolean => verdict.status === 'unknown' && STORE_CODES.includes(verdict.code);
 
-/** A provider that a node lets rest has failed there before. */
+/** True if the node has put the provider in cooldown, which means that the provider failed there earlier. */
 export const isResting = ({ verdict }: JudgedCase): boolean => verdict.status === 'unknown' && verdict.code === 'in-cooldown';
 
-/** What is no longer sent to a place that was late each time would have been late, too. */
-const isSpared = (testCase: JudgedCase): boolean => text(testCase, 'because') === 'known-slow';
+/** True if the request was skipped because its target was always slow. It would have been slow too. */
+const isSkippedAsSlow = (testCase: JudgedCase): boolean => text(testCase, 'because') === 'known-slow';
 
-const failsUnseen = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isResting(testCase) || isSpared(testCase);
+const impliesFailure = (testCase: JudgedCase): boolean => isStoreFailure(testCase) || isResting(testCase) || isSkippedAsSlow(testCase);
 
-/** Whether attribution has to account for a test case. */
-export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || failsUnseen(testCase);
+/** True if the attribution must explain the test case. */
+export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
 
-/** Whether a test case says anything for or against a component. */
-export const isTold = (testCase: JudgedCase): boolean => judged(testCase) || failsUnseen(testCase);
+/** True if the test case is evidence for or against a component. */
+export const isTold = (testCase: JudgedCase): boolean => judged(testCase) || impliesFailure(testCase);
 
-/** Judged test cases as the engine counts them, each observation with the test case that it is of. */
+/** Converts test cases to the input of the statistical engine: failure counts by factor level, each paired with its test case. */
 export function observationsOf(
   cases: readonly JudgedCase[],
   storesOf: StoresOf,
 ): readonly { readonly cell: JudgedCase; readonly observation: Observation<ComparedFactor> }[] {
-  // A balancer whose requests all pass may keep them from a node that fails, so they do not acquit it.
-  const choosesAny = cases.some((testCase) => isFailure(testCase) && isOfAnyNode(testCase));
+  // A balancer without failures may be avoiding a broken node, so its requests are no evidence in favour of any node.
+  const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
   const paths = { storesOf, named: namedProviders(cases) };
   return cases.flatMap((cell) =>
-    countedIn(cell, choosesAny && isOfAnyNode(cell) ? ['node'] : [], paths).map((observation) => ({ cell, observation })),
+    toObservations(cell, hasFailureOnUnknownNode && hasUnknownNode(cell) ? ['node'] : [], paths).map((observation) => ({ cell, observation })),
   );
 }

@@ -5,7 +5,7 @@ import { neededStores } from '../../facts/needed-stores.js';
 import { type Attribution, attributeRemainder, merged } from './attribution.js';
 import { isFailure, isResting, isTold } from './observations.js';
 
-/** Test cases that no claim accounts for, of all checks in which one of them failed: passes tell as much as failures. None where none failed. */
+/** Returns the test cases that no rule explains, from each check that has an unexplained failure. Passes are included as controls. */
 export function remainderOf(view: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   const checks = new Set(
     view.cells.filter((testCase) => isFailure(testCase) && !explained.has(testCase.id)).map((testCase) => testCase.cell.check),
@@ -14,22 +14,25 @@ export function remainderOf(view: RunView, explained: ReadonlySet<CaseId>): read
 }
 
 /**
- * No test case fails for a store that we could not read, nor for a provider that rests: the one can only speak against that store, the other
- * against a node where others complete over the same provider.
+ * True if an attribution is worth reporting although none of its test cases failed outright. An unreadable store is evidence only against
+ * that store. A provider in cooldown is evidence only against a node, when other nodes succeed with the same provider.
  */
 const isDefinite = ({ kind, culprits, rivals, cells }: Attribution): boolean =>
   cells.every(isResting)
     ? [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'))
     : kind === 'attributed' && culprits.every(({ factor }) => factor === 'store');
 
-/** Errors that most nodes make themselves, for several callers, and only where they need the database: no node, token or provider is the cause. */
+/**
+ * Blames MySQL if most nodes return errors of their own, for several callers, and only for requests that need the database. No single
+ * node, token or provider can cause that.
+ */
 function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly Attribution[] {
-  const needsIt = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
+  const needsDatabase = (testCase: JudgedCase): boolean => Object.values(neededStores(view, testCase)).flat().includes('mysql');
   const errors = cases.filter(isNodesOwnError);
   const nodes = unique(errors.flatMap((testCase) => servedNode(testCase) ?? []));
-  if (nodes.length < 2 || 2 * nodes.length <= nodesOf(view).length || !errors.every(needsIt)) return [];
+  if (nodes.length < 2 || 2 * nodes.length <= nodesOf(view).length || !errors.every(needsDatabase)) return [];
   const callers = unique(errors.flatMap(({ cell }) => cell.identity ?? []));
-  // Some nodes that never reach the database have lost their link to it.
+  // If only some nodes fail and they never reach the database, their link to it is broken instead.
   const isShared =
     nodes.length === nodesOf(view).length ||
     nodes.every((node) => directCasesOn(view, node).some((testCase) => passed(testCase) && isUser(view, testCase.cell.identity)));
@@ -37,7 +40,7 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: errors }];
 }
 
-/** What the failures have in common that no claim accounts for. */
+/** Finds the most likely causes of the failures that no rule explains. */
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {
   const remainder = remainderOf(view, explained);
   if (remainder.length === 0) return [];
