@@ -1,43 +1,41 @@
 import { isMeanwhile, lengthOf, type Span } from './moments.js';
+import { isSlow, type SlowThreshold } from './slow-thresholds.js';
 
-/** More than a network explains: a server in the same region responds within a few milliseconds, one across an ocean within 150. */
-export const SLOW_MS = 200;
-
-/** Fewer responses may all come from one pause. */
+/** Fewer slow responses may all come from one pause. */
 export const FEWEST_SLOW = 6;
 
+/** The evidence that a component is slow for every request. */
 export interface Slowness<T extends Span> {
-  /** Enough of them that no single pause of this machine delayed all. */
+  /** Its quickest responses. They are so many that no single pause of this machine can have delayed them all. */
   readonly quickest: readonly T[];
+  /** The number of its responses. */
   readonly of: number;
-  /** What the quickest response took: here, and of the others in the same seconds. */
+  /** The duration of its quickest response, and of the quickest response of other components in the same seconds. */
   readonly ms: number;
   readonly othersMs: number;
 }
 
 export interface SlownessLimits {
+  /** The least number of responses. */
   readonly fewest?: number;
-  readonly slowMs?: number;
-  /** A busy machine is slow with all components alike. */
-  readonly timesOthers?: number;
+  readonly threshold?: SlowThreshold;
 }
-
-export const isMuchLater = (ms: number, othersMs: number, { slowMs = SLOW_MS, timesOthers = 5 }: SlownessLimits = {}): boolean =>
-  ms >= slowMs && ms >= timesOthers * othersMs;
 
 const quickestFirst = <T extends Span>(spans: readonly T[]): readonly T[] => spans.toSorted((a, b) => lengthOf(a) - lengthOf(b));
 
-/** Not one response came in time, while others came many times as fast in the same seconds: this machine may be busy at first and calm later. */
+/**
+ * Detects a component whose every response is slow, while other components respond many times faster. Only responses from the same seconds
+ * are compared, because this machine may be busy at first and calm later.
+ */
 export function slownessOf<T extends Span>(
-  own: readonly T[],
+  responses: readonly T[],
   others: readonly Span[],
-  limits: SlownessLimits = {},
+  { fewest = FEWEST_SLOW, threshold = 'response' }: SlownessLimits = {},
 ): Slowness<T> | undefined {
-  const { fewest = FEWEST_SLOW } = limits;
-  const quickest = quickestFirst(own).slice(0, fewest);
+  const quickest = quickestFirst(responses).slice(0, fewest);
   const ms = Math.round(Math.min(...quickest.map(lengthOf)));
-  if (own.length < fewest || !isMuchLater(ms, 0, limits)) return undefined;
-  const control = quickestFirst(others).find((other) => own.some((one) => isMeanwhile(one, other)));
+  if (responses.length < fewest || !isSlow(ms, threshold)) return undefined;
+  const control = quickestFirst(others).find((other) => responses.some((response) => isMeanwhile(response, other)));
   const othersMs = control === undefined ? ms : Math.round(lengthOf(control));
-  return isMuchLater(ms, othersMs, limits) ? { quickest, of: own.length, ms, othersMs } : undefined;
+  return isSlow(ms, threshold, othersMs) ? { quickest, of: responses.length, ms, othersMs } : undefined;
 }

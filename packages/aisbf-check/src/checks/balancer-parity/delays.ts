@@ -6,7 +6,7 @@ import { type Delay, delayPatternOf } from '../../patterns/delay-pattern.js';
 import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
 import type { Sample } from '../../patterns/sample.js';
 import { seriesOf } from '../../patterns/series.js';
-import { SLOW_MS } from '../../patterns/slowness.js';
+import { SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
@@ -29,7 +29,7 @@ const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.ser
 
 /** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
 function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
-  const [node, ...otherLateNodes] = new Set(lateAlone(samples, controls, SLOW_MS).map(nodeOf));
+  const [node, ...otherLateNodes] = new Set(lateAlone(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
   const [fromNode, others] = partition(samples, (one) => nodeOf(one) === node);
   if (node === undefined || otherLateNodes.length > 0 || others.length === 0) return delayPatternOf(samples, controls);
   const delay = delayPatternOf(fromNode, controls);

@@ -2,7 +2,7 @@ import type { Observation } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
-import { isMuchLater, SLOW_MS } from '../../patterns/slowness.js';
+import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../core/judging.js';
 import { identityOf } from '../core/nodes.js';
@@ -12,8 +12,6 @@ import type { DatabaseStateKind } from './kind.js';
 import { loginRequest, speedRequest } from './requests.js';
 import { judgeStalls } from './stalls.js';
 
-/** A login takes several round trips and some computation, which alone can take 200 ms on a busy machine. */
-export const SLOW_CONNECTION_MS = 350;
 /** Several sequential readings keep one slow moment of the server or this machine from deciding the result. */
 export const MAX_READINGS = 9;
 /** MySQL must be this many times slower than other targets, because a busy machine or a slow network delays all of them alike. */
@@ -41,7 +39,7 @@ function* measureLogins(): Judging<{ readonly connectMs: number; readonly eviden
     // The `connections` test case reports refused connections.
     if (ms === undefined) break;
     durations.push(ms);
-    if (ms < SLOW_CONNECTION_MS) break;
+    if (!isSlow(ms, 'mysqlLogin')) break;
   }
   return { connectMs: quickest(durations) ?? 0, evidence };
 }
@@ -85,14 +83,14 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     evidence.push(reading.question.key);
     readings.push(tookMs(reading) ?? 0);
     // 3 fast readings in a row are enough to rule out general slowness.
-    if (nth >= 2 && readings.slice(-3).every((ms) => ms < SLOW_MS / 4)) break;
+    if (nth >= 2 && readings.slice(-3).every((ms) => ms < SLOW_THRESHOLDS_MS.response / 4)) break;
   }
   const { connectMs: newConnectionMs, evidence: logins } = yield* measureLogins();
   evidence.push(...logins);
   const responses = yield* afterAll();
   const statementMs = median(readings) ?? 0;
   const ms = Math.max(statementMs, newConnectionMs);
-  if (statementMs < SLOW_MS && newConnectionMs < SLOW_CONNECTION_MS)
+  if (!isSlow(statementMs, 'response') && !isSlow(newConnectionMs, 'mysqlLogin'))
     return (yield* judgeStalls(ctx, responses)) ?? pass(`MySQL responds within ${ms} ms`, evidence, { ms });
   const { lookUpMs, otherMs } = fastestNodeResponses(ctx, responses);
   const data = {
@@ -102,16 +100,16 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     ...omitUndefined({ lookUpMs, otherMs }),
   };
   const controlMs = Math.min(...[otherMs, redisMs(responses)].filter((one) => one !== undefined));
-  if (lookUpMs === undefined || !isMuchLater(ms, controlMs, { timesOthers: MIN_SLOWDOWN_FACTOR }) || lookUpMs < ms / 2) {
+  if (lookUpMs === undefined || !isSlow(ms, 'response', controlMs, MIN_SLOWDOWN_FACTOR) || lookUpMs < ms / 2) {
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
     // The slow logins may have coincided with stalls.
-    const stalls = statementMs < SLOW_MS ? yield* judgeStalls(ctx, responses) : undefined;
+    const stalls = isSlow(statementMs, 'response') ? undefined : yield* judgeStalls(ctx, responses);
     return stalls ?? notApplicable('inconclusive', reason, evidence, { ...data, because: 'slow-from-here' });
   }
   return fail(
     'slow',
     `MySQL takes ${statementMs} ms for a statement that reads nothing, ${newConnectionMs} ms for a new connection`,
     evidence,
-    { ...data, delay: statementMs < SLOW_MS ? 'slow-to-connect' : 'slow' },
+    { ...data, delay: isSlow(statementMs, 'response') ? 'slow' : 'slow-to-connect' },
   );
 }

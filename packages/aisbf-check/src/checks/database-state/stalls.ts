@@ -5,6 +5,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import { lengthOf, momentsOf, type Span } from '../../patterns/moments.js';
 import { lateAlone, PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observe, observeAll, type Responses } from '../core/judging.js';
 import { identityOf, probedNodes, userIdentities } from '../core/nodes.js';
@@ -16,8 +17,6 @@ import { slowNodesIn } from '../scenarios/slow-nodes.js';
 import type { DatabaseStateKind } from './kind.js';
 import { lookUpAgain } from './requests.js';
 
-/** A statement counts as late from this duration on. It normally takes a few milliseconds. */
-const LATE_MS = 200;
 /** Confirmation is worthwhile only if token lookups took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;
 const MIN_LATE_PERIODS = 2;
@@ -51,7 +50,7 @@ function pausesIn(rounds: readonly Round[], probe: 'statement' | 'lookUp') {
   return pausesOf(
     rounds.map((round) => spanOf(round[probe])),
     pages,
-    { lateMs: LATE_MS },
+    { lateMs: SLOW_THRESHOLDS_MS.response },
   );
 }
 
@@ -140,7 +139,7 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     const page = yield* observe(pageRequest);
     const [statement, lookUp] = yield* observeAll([lookUpAgain(rounds.length), lookupRequest]);
     if (statement === undefined || lookUp === undefined) break;
-    if (lengthOf(spanOf(statement)) >= LATE_MS) lastLateRound = rounds.length;
+    if (isSlow(lengthOf(spanOf(statement)), 'response')) lastLateRound = rounds.length;
     const roundCount = rounds.push({ page, statement, lookUp });
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
     // On a busy machine a page takes longer than a statement, so only the lookups must outnumber the late pages.

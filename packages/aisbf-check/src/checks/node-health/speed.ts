@@ -1,6 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import type { TestResult } from '../../model/test-result.js';
-import { SLOW_MS, slownessOf } from '../../patterns/slowness.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import { slownessOf } from '../../patterns/slowness.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { fail } from '../core/results.js';
@@ -20,7 +21,7 @@ function slowResult(node: string, exchanges: readonly Exchange[], byNode: Traffi
   const responses = exchanges.filter(isTimed);
   const onNewConnections = responses.filter(({ request }) => request.fresh);
   // This early exit avoids scanning the traffic of all other nodes for each node of a large cluster.
-  if (onNewConnections.some(({ tookMs }) => tookMs < SLOW_MS)) return undefined;
+  if (onNewConnections.some(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
   const others = [...byNode].flatMap(([other, sent]) => (other === node ? [] : sent.filter(isTimed)));
   // First all reads are compared, and then only new connections, because connecting may be the only slow step.
   const reads = responses.filter(({ request }) => request.method === 'GET');

@@ -2,11 +2,10 @@ import { groupBy } from 'es-toolkit';
 import type { Observation, StoreWatch } from '../../model/observation.js';
 import { lengthOf, type Span } from '../../patterns/moments.js';
 import { PAUSE_MS, pausesOf } from '../../patterns/pauses.js';
+import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../patterns/split.js';
 import type { Responses } from '../core/judging.js';
 
-/** Later than this is late for a store beside its nodes; a chat takes several of its replies. */
-export const LATE_MS = 150;
 /** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;
 
@@ -19,7 +18,7 @@ export type Late = Span;
 /** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
 export const lateReplies = ({ late }: StoreWatch, beganMs: number): readonly Late[] =>
   late
-    .filter(({ tookMs, blockedMs }) => tookMs - blockedMs >= LATE_MS)
+    .filter(({ tookMs, blockedMs }) => isSlow(tookMs - blockedMs, 'redisReply'))
     .map(({ sentMs, tookMs }) => ({ fromMs: beganMs + sentMs, toMs: beganMs + sentMs + tookMs }));
 
 const spanOf = ({ atMs, durationMs }: Observation): Late => ({ fromMs: atMs, toMs: atMs + durationMs });
@@ -60,7 +59,7 @@ export function compare(late: readonly Late[], responses: Responses): Compared {
     controls.filter((control) => isWithin(control, one) && lengthOf(control) * 2 <= lengthOf(one)),
   );
   return {
-    proven: pausesOf(late, controls, { lateMs: LATE_MS }).late,
+    proven: pausesOf(late, controls, { lateMs: SLOW_THRESHOLDS_MS.redisReply }).late,
     refuted: late.filter((one) => chats.some((chat) => isWithin(chat, one))),
     othersMs: Math.round(median(controlsPerReply.flat().map(lengthOf))),
   };
@@ -91,8 +90,10 @@ export function isProvenLate(late: readonly Late[], confirming: readonly Late[],
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
-export function isSlow({ looks: polls = [], medianMs, replies }: StoreWatch, late: readonly Late[]): boolean {
+export function isAlwaysSlow({ looks: polls = [], medianMs, replies }: StoreWatch, late: readonly Late[]): boolean {
   const pollsByKind = Object.values(groupBy(polls, ([, , kind]) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
-  const isAnyKindSlow = pollsByKind.some((group) => group.filter(([, tookMs]) => tookMs >= LATE_MS).length >= NEARLY_ALL * group.length);
-  return isAnyKindSlow || (medianMs >= LATE_MS && late.length >= NEARLY_ALL * (replies - WARM_UP_POLLS));
+  const isAnyKindSlow = pollsByKind.some(
+    (group) => group.filter(([, tookMs]) => isSlow(tookMs, 'redisReply')).length >= NEARLY_ALL * group.length,
+  );
+  return isAnyKindSlow || (isSlow(medianMs, 'redisReply') && late.length >= NEARLY_ALL * (replies - WARM_UP_POLLS));
 }

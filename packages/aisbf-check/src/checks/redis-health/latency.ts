@@ -6,7 +6,7 @@ import type { CheckContext } from '../core/check.js';
 import type { Judging } from '../core/judging.js';
 import { fail, pass } from '../core/results.js';
 import type { RedisHealthKind } from './kind.js';
-import { chatTimes, compare, isProvenLate, isSlow } from './late.js';
+import { chatTimes, compare, isAlwaysSlow, isProvenLate } from './late.js';
 import { watched } from './watch.js';
 
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
@@ -35,7 +35,7 @@ export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealth
     return fail('responds-late', reason, evidence, {
       ...data,
       // If Redis stopped replying, the pattern is one of failures and not of delays.
-      ...(hasStopped(watch) ? {} : { delay: isSlow(watch, late) ? 'slow' : 'pauses' }),
+      ...(hasStopped(watch) ? {} : { delay: isAlwaysSlow(watch, late) ? 'slow' : 'pauses' }),
       othersMs: compare(late, responses).othersMs,
       ...omitUndefined({ chatsMs }),
     });

@@ -9,7 +9,7 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { isMeanwhile } from '../../patterns/moments.js';
 import { lateAlone, PAUSE_MS } from '../../patterns/pauses.js';
 import { failuresIn, type Sample, sampleOf } from '../../patterns/sample.js';
-import { isMuchLater, SLOW_MS } from '../../patterns/slowness.js';
+import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import type { CheckContext } from '../core/check.js';
 import { type Judging, observeAll } from '../core/judging.js';
 import { allowed } from '../core/nodes.js';
@@ -96,16 +96,16 @@ export const cacheReadIn = (exchanges: readonly Exchange[]): Exchange | undefine
 /** Finds the read that is most worth repeating: compared with the same read on other components, it was usually slow, or once very slow. */
 export function lateReadIn(exchanges: readonly Exchange[], others: readonly Exchange[]): Exchange | undefined {
   const reads = undisturbed(exchanges, others).filter((one) => isAccepted(one) && isRepeatable(one));
-  if (reads.every(({ tookMs }) => tookMs < SLOW_MS)) return undefined;
+  if (reads.every(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
   const elsewhere = groupBy(others, requestKindOf);
   const excessMs = (exchange: Exchange): number => {
     const same = elsewhere[requestKindOf(exchange)] ?? [];
     const concurrent = same.filter((other) => isMeanwhile(exchange, other));
     const usualMs = medianBy(concurrent.length > 0 ? concurrent : same, ({ tookMs }) => tookMs);
-    return isMuchLater(exchange.tookMs, usualMs, { timesOthers: 2 }) ? exchange.tookMs - usualMs : 0;
+    return isSlow(exchange.tookMs, 'response', usualMs, 2) ? exchange.tookMs - usualMs : 0;
   };
   const groups = Object.values(groupBy(reads, (one) => `${requestKindOf(one)} ${one.http?.servedBy?.raw}`));
-  const slow = groups.filter((group) => medianBy(group, excessMs) >= SLOW_MS).flat();
+  const slow = groups.filter((group) => isSlow(medianBy(group, excessMs), 'response')).flat();
   // A single slow read may be chance.
   const candidates = [...(slow.length > 1 ? slow : []), ...reads.filter((read) => excessMs(read) >= PAUSE_MS)];
   const byMethod = Object.values(groupBy(candidates, ({ request }) => request.method));
@@ -135,7 +135,7 @@ export function* repeatLate<T extends Delay>(
     controls.push(slowest);
     const delay = detectDelay(samples, controls);
     if (delay !== undefined) return delay;
-    if (lateAlone([suspect], [slowest], SLOW_MS).length > 0) lastLate = round;
+    if (lateAlone([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0) lastLate = round;
     // Brute-force protection counts rejections, and a delay on all components has another cause.
     else if (suspect.http?.status !== 200 || Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS) break;
   }

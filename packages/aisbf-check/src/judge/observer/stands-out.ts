@@ -65,7 +65,7 @@ function isSlow(name: string, seen: Responses): boolean {
     .toSorted((a, b) => a.tookMs - b.tookMs);
   const halves = partition(all, ({ request: { to } }) => name === (to.kind === 'node' ? `${NODE}${to.id}` : to.kind));
   const [own = [], others = []] = halves.map((sent) => sent.slice(sent.length / 2));
-  return slownessOf(own, others, { fewest: 5, slowMs: 1000 }) !== undefined;
+  return slownessOf(own, others, { fewest: 5, threshold: 'responseOnBusyMachine' }) !== undefined;
 }
 
 /** Late test cases and those in time, each with its components. */

@@ -1,9 +1,9 @@
 import type { Responses } from '../../checks/core/judging.js';
-import { SLOW_CONNECTION_MS } from '../../checks/database-state/speed.js';
 import type { Observation } from '../../model/observation.js';
 import type { ObserverHealth } from '../../model/observer-health.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
 import { count } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 import { componentsThatStandOut, isOfAny } from './stands-out.js';
@@ -47,9 +47,9 @@ function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: Ob
 function isOwnSlowness(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealth): boolean {
   const { code } = testCase.verdict;
   // Of many requests one is quick on a busy machine too. Where not one that needed the database was, all of them waited for it.
-  if (code === 'slow' && count(testCase, 'lookUpMs') >= SLOW_CONNECTION_MS) return false;
+  if (code === 'slow' && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
   const ms = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY) * (1 - waitingShare);
-  return code === 'slow' ? ms < SLOW_CONNECTION_MS : code === 'too-slow' && ms <= count(testCase, 'max');
+  return code === 'slow' ? !isSlow(ms, 'mysqlLogin') : code === 'too-slow' && ms <= count(testCase, 'max');
 }
 
 /** How fast something is needs no result where only this machine was slow: everything else about it is judged by other test cases. */
