@@ -7,35 +7,35 @@ import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Interim, InterimReader, Waiting } from '../../probe/interim.js';
 import type { RunChecksOptions } from '../run-checks.js';
 import { candidatesIn } from './certain-findings.js';
+import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { Looks } from './looks.js';
-import { SLOW_FOR_MS } from './standing.js';
 
-/** Test cases that wait for the end learn from new responses without ending. */
-const AGAIN_AFTER_MS = 1000;
-/** A healthy cluster may be slow all the time, so looks for slowness become rarer. */
-const LATER_BY = 1.25;
+/** Test cases that wait for the end of the run learn from new responses without ending, so inspections also repeat on a timer. */
+const INSPECTION_INTERVAL_MS = 1000;
+/** A healthy cluster may be slow all the time, so inspections for slowness become rarer by this factor. */
+const SLOWNESS_BACKOFF_FACTOR = 1.25;
 
 type EarlyOptions = Pick<RunChecksOptions, 'onFinding' | 'first' | 'failOn' | 'baseline' | 'now'>;
 
-/** Tells each finding once, when it is certain, and ends a run that waits for its first. */
+/** Inspects a running run and reports each finding once, as soon as it is certain. With `first` it ends the run at the first failure. */
 export class EarlyFindings implements InterimReader {
-  /** Fingerprints of the findings that were certain when it ended the run; undefined: it did not. */
+  /** The fingerprints of the findings that were certain when this class ended the run. Undefined if it did not. */
   endedWith: readonly string[] | undefined;
-  readonly #told = new Set<string>();
-  readonly #forFailures: Looks;
-  /** Apart from the others: they must not use up the time of those, and in a burst of probes they show nothing but speed. */
-  readonly #forSlowness: Looks;
-  /** How many test cases had ended at the last look for failures. */
-  #judged = 0;
+  readonly #reported = new Set<string>();
+  readonly #failureTracker: Looks;
+  /** Slowness has its own tracker, so that it does not use up the time for failures. In a burst of probes only speed can be judged. */
+  readonly #slownessTracker: Looks;
+  /** How many test cases had ended at the last inspection for failures. */
+  #endedCaseCount = 0;
 
-  /** @param clock in milliseconds, to time its own work */
+  /** @param clock returns milliseconds, and times the inspections */
   constructor(
     readonly checks: readonly Check[],
     readonly options: EarlyOptions,
     clock: () => number = () => performance.now(),
   ) {
-    this.#forFailures = new Looks(clock);
-    this.#forSlowness = new Looks(clock);
+    this.#failureTracker = new Looks(clock);
+    this.#slownessTracker = new Looks(clock);
   }
 
   isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
@@ -43,30 +43,30 @@ export class EarlyFindings implements InterimReader {
   }
 
   #areFailuresDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting: Waiting | undefined): boolean {
-    const looks = this.#forFailures;
-    if (waiting === 'flowing' || !looks.isAffordable(atMs)) return false;
-    if (this.#told.size === 0 && atMs >= looks.lastsAtMs) return true;
-    const hasMore = results.size > this.#judged;
-    // A failure may also be in a test case that waits for the end. That is rare, so a run without any other looks seldom.
-    if (isIdle && hasMore && results.size >= 2 * this.#judged) return true;
-    // Once something is said, the rest can wait for a moment that disturbs nothing.
-    const isWanted = this.#told.size === 0 ? hasMore || atMs >= looks.lastMs + AGAIN_AFTER_MS : hasMore && isIdle;
+    const tracker = this.#failureTracker;
+    if (waiting === 'flowing' || !tracker.isAffordable(atMs)) return false;
+    if (this.#reported.size === 0 && atMs >= tracker.lastsAtMs) return true;
+    const hasMore = results.size > this.#endedCaseCount;
+    // A test case that waits for the end may fail unnoticed. That is rare, so this inspects only when the results have doubled.
+    if (isIdle && hasMore && results.size >= 2 * this.#endedCaseCount) return true;
+    // After the first finding, the others can wait until no probe is pending.
+    const isWanted = this.#reported.size === 0 ? hasMore || atMs >= tracker.lastMs + INSPECTION_INTERVAL_MS : hasMore && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }
 
   /** Slowness is judged by test cases that wait for the end, so no failure announces it. */
   #isSlownessDue(atMs: number): boolean {
-    const looks = this.#forSlowness;
-    const nextMs = Math.max(SLOW_FOR_MS, looks.lastMs + AGAIN_AFTER_MS, LATER_BY * looks.lastMs);
-    return this.#told.size === 0 && looks.isAffordable(atMs) && atMs >= Math.min(nextMs, looks.lastsAtMs);
+    const tracker = this.#slownessTracker;
+    const nextMs = Math.max(MIN_SLOW_PERIOD_MS, tracker.lastMs + INSPECTION_INTERVAL_MS, SLOWNESS_BACKOFF_FACTOR * tracker.lastMs);
+    return this.#reported.size === 0 && tracker.isAffordable(atMs) && atMs >= Math.min(nextMs, tracker.lastsAtMs);
   }
 
   read(interim: Interim): string | undefined {
     const { onFinding, first, failOn } = this.options;
     const findings = this.#certainIn(interim);
     for (const finding of findings) {
-      if (finding.waived !== null || this.#told.has(fingerprintOf(finding))) continue;
-      this.#told.add(fingerprintOf(finding));
+      if (finding.waived !== null || this.#reported.has(fingerprintOf(finding))) continue;
+      this.#reported.add(fingerprintOf(finding));
       onFinding?.(finding);
     }
     if (first !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;
@@ -79,9 +79,9 @@ export class EarlyFindings implements InterimReader {
     const { record, verdicts, isIdle, waiting } = interim;
     const atMs = record.ended?.durationMs ?? 0;
     const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
-    if (!isForSlowness) this.#judged = verdicts.size;
-    const looks = isForSlowness ? this.#forSlowness : this.#forFailures;
-    const findings = looks.take(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
+    if (!isForSlowness) this.#endedCaseCount = verdicts.size;
+    const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
+    const findings = tracker.take(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);
   }
 }

@@ -2,40 +2,40 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { Candidate } from './certain-findings.js';
 
-/** No look begins once all before it took this long and a tenth of the run: the work cannot grow with rounds times test cases. */
-const FREE_MS = 1000;
+/** Inspections may take this long plus a share of the run's time. Otherwise their cost would grow with rounds times test cases. */
+const BASE_ALLOWANCE_MS = 1000;
 const SHARE_OF_RUN = 0.1;
 
-/** A series of looks at a run: what they cost, and for how long they have had each finding. */
+/** Tracks a series of inspections of a running run: how much time they have used, and how long each finding has persisted. */
 export class Looks {
-  /** When the last one was, in milliseconds of the run. */
+  /** When the last inspection was, in milliseconds since the run began. */
   lastMs = 0;
-  /** When a finding of the last one will have lasted. */
+  /** When the next finding will become certain, if it persists. */
   lastsAtMs = Number.POSITIVE_INFINITY;
   #spentMs = 0;
-  /** By fingerprint: since when every look has had it. */
+  /** Maps a finding's fingerprint to the time since which every inspection has shown it. */
   #sinceMs: ReadonlyMap<string, number> = new Map();
 
-  /** @param clock in milliseconds, to time its own work */
+  /** @param clock returns milliseconds, and times the inspections */
   constructor(readonly clock: () => number) {}
 
   isAffordable(atMs: number): boolean {
-    return this.#spentMs <= FREE_MS + SHARE_OF_RUN * atMs;
+    return this.#spentMs <= BASE_ALLOWANCE_MS + SHARE_OF_RUN * atMs;
   }
 
-  /** Looks once more. @returns the findings that are certain */
-  take(atMs: number, look: () => readonly Candidate[]): readonly Finding[] {
+  /** Runs one inspection, and returns the findings that are certain. */
+  take(atMs: number, findCandidates: () => readonly Candidate[]): readonly Finding[] {
     this.lastMs = atMs;
     this.lastsAtMs = Number.POSITIVE_INFINITY;
     const fromMs = this.clock();
-    const candidates = look();
+    const candidates = findCandidates();
     const tookMs = this.clock() - fromMs;
     this.#spentMs += tookMs;
-    // The run stands still during a look, so that time proves nothing.
+    // The run is paused during an inspection, so that time does not count.
     const sinceOf = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), sinceOf(finding)]));
     const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : sinceOf(finding) + afterMs);
     this.lastsAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > atMs));
-    return candidates.filter((one) => certainAtMs(one) <= atMs).map(({ finding }) => finding);
+    return candidates.filter((candidate) => certainAtMs(candidate) <= atMs).map(({ finding }) => finding);
   }
 }
