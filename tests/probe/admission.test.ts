@@ -6,7 +6,7 @@ import { httpServer } from './support/servers.js';
 
 const ROOT = JSON.stringify({ message: 'AI Proxy Server is running', providers: [], rotations: [], autoselect: [] });
 
-/** @param statusOf of the balancer's own page; 200: a node responds */
+/** @param statusOf returns the status of the balancer's own response; 200 means that a node responds */
 async function through(statusOf: (userAgent: string, nth: number) => number) {
   await using node = await httpServer((_, response) => response.writeHead(200, { 'content-type': 'application/json' }).end(ROOT));
   let nth = 0;
@@ -25,7 +25,7 @@ async function through(statusOf: (userAgent: string, nth: number) => number) {
   };
 }
 
-test("a firewall that admits only applications gets an application's User-Agent, and our name beside it", async () => {
+test("a firewall that accepts only known clients gets a client's User-Agent, and ours in another header", async () => {
   const { status, headers } = await through((userAgent) => (userAgent.startsWith('OpenAI/') ? 200 : 403));
   expect(status).toBe('pass');
   expect(headers?.['x-aisbf-check']).toMatch(/^aisbf-check\//);
@@ -38,7 +38,7 @@ test.each<readonly [string, Parameters<typeof through>[0]]>([
   expect(await through(statusOf)).toMatchObject({ status: 'fail', admissions: [] });
 });
 
-test('a request that was one too many is sent again, and the record says so', async () => {
+test('a rate-limited request is sent again, and the record says so', async () => {
   const { status, admissions } = await through((_, nth) => (nth === 15 ? 429 : 200));
   expect(status).toBe('pass');
   expect(admissions).toEqual([{ limited: { status: 429, by: 'gateway', times: 1 } }]);

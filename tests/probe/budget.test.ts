@@ -12,7 +12,7 @@ const answered = (body: unknown): Outcome => ({
   answer: { kind: 'http', status: 200, headers: {}, body: JSON.stringify(body), truncated: false, headersMs: 1 },
 });
 
-test('tokens are reserved for the worst before a chat is sent, and settled by what its answer tells', () => {
+test('a chat reserves its worst-case tokens, and its response settles them', () => {
   const ledger = new BudgetLedger({ tokens: TOKENS_OF_ONE + 10 });
   expect(ledger.take(one)).toBeUndefined();
   expect(ledger.take(one)).toContain('tokens is not enough');
@@ -21,7 +21,7 @@ test('tokens are reserved for the worst before a chat is sent, and settled by wh
   expect(ledger.take(one)).toBeUndefined();
 });
 
-test('where nobody tells what it took, the reservation stands; what was never sent took nothing', () => {
+test('a reservation stands if no usage is reported, and a chat that was never sent costs nothing', () => {
   const ledger = new BudgetLedger({ tokens: 2 * TOKENS_OF_ONE });
   ledger.take(one);
   ledger.settle(one, answered({ no: 'usage' }));
@@ -43,7 +43,7 @@ test('a longer prompt reserves more', () => {
   expect(ledger.spent.tokens).toBeGreaterThan(3500);
 });
 
-test('a cost is counted by the price, and reading goes on when it is used up', () => {
+test('cost follows from the price, and reads continue when the budget is used up', () => {
   const ledger = new BudgetLedger({ cost: 0.01, costPerMillionTokens: 30 });
   expect(ledger.take(one)).toBeUndefined();
   expect(ledger.take(one)).toContain('the budget of 0.01 is not enough');
@@ -52,7 +52,7 @@ test('a cost is counted by the price, and reading goes on when it is used up', (
   expect(ledger.spent).toEqual({ requests: 2, completions: 1, tokens: 2, cost: 0.00006 });
 });
 
-test('many at once are held to it: nothing is sent on the promise of what another may give back', async () => {
+test('concurrent chats stay within the budget and do not count on refunds', async () => {
   await using server = await httpServer((_request, response) =>
     response.end(JSON.stringify({ ...completion, usage: { total_tokens: 200 } })),
   );

@@ -48,7 +48,7 @@ function responseOf(outcome: Outcome | undefined): BracketResponse {
   return outcome.answer;
 }
 
-test('a token put into the database is the one that is sent, and is gone afterwards', async () => {
+test('the token inserted into the database is the one that is sent, and is deleted afterwards', async () => {
   let known: number | undefined;
   await using server = await httpServer(async (request, response) => {
     const token = request.headers.authorization?.replace('Bearer ', '') ?? '';
@@ -68,7 +68,7 @@ test('a token put into the database is the one that is sent, and is gone afterwa
   expect(responseOf(observationsOf(events)[1]?.outcome).before).toMatchObject([{ answer: { rows: [{ n: 1 }] } }]);
 });
 
-test('rows are taken away also when the run is interrupted', async () => {
+test('rows are deleted even when the run is interrupted', async () => {
   const stop = new AbortController();
   await using server = await httpServer(() => stop.abort(new Error('Ctrl-C')));
   await eventsOf(clusterAt(server.url), [checkSending('one', [bracketOf([get(node('n1'), '/health')])])], { signal: stop.signal });
@@ -89,7 +89,7 @@ test('a session that is closed early, as after a crash of the run, removes its r
   await batch;
 });
 
-test('a setup that fails ends the bracket with the reason, and nothing is sent', async () => {
+test('a failed setup ends the bracket with its reason, and nothing is sent', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const bracket = bracketOf([get(node('n1'), '/health')], { setup: [putRow, mutate('broken', 'INSERT INTO nowhere VALUES (1)')] });
   const outcomes = await outcomesOf(clusterAt(server.url), [bracket]);
@@ -98,7 +98,7 @@ test('a setup that fails ends the bracket with the reason, and nothing is sent',
   expect(await rowsLeft()).toBe(0);
 });
 
-test('what could not be taken away is told', async () => {
+test('a row that could not be deleted is reported', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const bracket = bracketOf([get(node('n1'), '/health')], { setup: [], teardown: [mutate('broken', 'DELETE FROM nowhere')] });
   const events = await eventsOf(clusterAt(server.url), [checkSending('one', [bracket])]);
@@ -140,14 +140,14 @@ test('canary keys that Redis does not let the run delete are reported with the c
   expect(await listKeys()).toEqual([]);
 });
 
-test('a bracket without its allowance writes nothing', async () => {
+test('a bracket without its permission writes nothing', async () => {
   const bracket = bracketOf([get(node('n1'), '/health')]);
   const outcomes = await outcomesOf(clusterAt('http://127.0.0.1:1', { allow: ['spends'] }), [bracket]);
   expect(outcomes.get(bracket.key)).toMatchObject({ kind: 'withheld', because: 'effect-not-allowed' });
   expect(await rowsLeft()).toBe(0);
 });
 
-/** A node that writes a row of use and a key for every chat, a moment after its answer. */
+/** A node that writes a usage row and a cache key for every chat, shortly after its response. */
 const writingNode = () =>
   httpServer((_request, response) => {
     response.setHeader('content-type', 'application/json').end(JSON.stringify(completion));
@@ -174,7 +174,7 @@ const keyBracket = (stimulus: HttpRequest): BracketRequest =>
     after: [{ read: redisRequest({ name: 'ttl', key: 'p:response:chat' }), until: { kind: 'key-exists' }, withinMs: 20_000 }],
   });
 
-test('two brackets and a plain question share one completion', async () => {
+test('two brackets and a plain probe share one completion', async () => {
   await using server = await writingNode();
   const stimulus = chat(node('n1'), 'direct', ['p']);
   const requests: ProbeRequest[] = [stimulus, countBracket(stimulus), keyBracket(stimulus)];
@@ -188,14 +188,14 @@ test('two brackets and a plain question share one completion', async () => {
   }
 });
 
-test('brackets that count a rise do not run at once for one token', async () => {
+test('brackets that count usage do not run concurrently for one token', async () => {
   await using server = await writingNode();
   const brackets = [1, 2, 3].map((nth) => countBracket(chat(node('n1'), 'direct', [`p${nth}`], nth)));
   const outcomes = await outcomesOf(clusterAt(server.url), brackets);
   for (const { key } of brackets) expect(responseOf(outcomes.get(key)).after[0]).toMatchObject({ satisfied: true });
 });
 
-test('a stimulus answered before is not paid again, unless something was to be read before it', async () => {
+test('a stimulus with a response is not sent again, unless a bracket must read before it', async () => {
   await using server = await writingNode();
   const stimulus = chat(node('n1'), 'direct', ['p'], 'again');
   const later = (bracket: BracketRequest) =>
@@ -209,9 +209,9 @@ test('a stimulus answered before is not paid again, unless something was to be r
   expect(server.requests).toHaveLength(3);
 });
 
-test('a rise that does not come is waited for and told', async () => {
+test('a count that does not rise is polled and then reported', async () => {
   await using server = await httpServer((_request, response) => response.setHeader('content-type', 'application/json').end('{}'));
-  // Rows of nobody: a late one of another test must not count here.
+  // These rows belong to no user, so that a late row of another test does not count.
   const nobodys = sqlRequest({ title: 'count', sql: "SELECT COUNT(*) AS n FROM rows_of_use WHERE token = 'nobody'" });
   const bracket = countBracket(chat(node('n1'), 'direct', ['p']), nobodys);
   const impatient = { ...bracket, after: bracket.after.map((step) => ({ ...step, withinMs: 100 })) };

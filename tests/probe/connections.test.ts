@@ -3,10 +3,10 @@ import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../..
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
 
-test('a node that closes its connection after an error, without saying so, is not taken for one that drops connections', async () => {
+test('a node that silently closes its connection after an error is not reported as dropping connections', async () => {
   await using server = await httpServer((request, response) => {
     const failing = request.url?.startsWith('/fails') === true;
-    // Released nodes do so: the answer is whole, and then the connection is closed.
+    // Released nodes do this: the response is complete, and then the connection closes.
     response.on('finish', () => setImmediate(() => failing && request.socket.destroy()));
     response.writeHead(failing ? 500 : 200, { 'content-type': 'application/json', 'content-length': 2 }).end('{}');
   });

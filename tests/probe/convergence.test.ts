@@ -43,7 +43,7 @@ const change = (name: string, make: Change['make'], nodes: readonly string[], wi
   })),
 });
 
-/** Far more than a busy machine takes to ask a few times. */
+/** This is far more than a busy machine needs for a few polls. */
 const TIMEOUT_MS = 20_000;
 
 const life = (nodes: readonly string[], more: Partial<ConvergenceRequest> = {}, withinMs = TIMEOUT_MS): ConvergenceRequest => ({
@@ -66,7 +66,7 @@ const inResponse = (outcome: Outcome | undefined, name: string) => responseOf(ou
 const clusterAt = (urls: readonly string[], changes: Partial<Cluster> = {}): Cluster =>
   clusterOf(urls, { mysql: stores.mysqlTarget, allow: ['mutates'], ...changes });
 
-/** A node that looks the token up as it was so many requests ago; `keeps`: what it found once it finds for ever. */
+/** A node that sees the token as it was so many requests ago. With `keeps` it caches a token forever once it has found it. */
 const lookingNode = (behind = 0, keeps = false) => {
   const states: boolean[] = [];
   let kept = false;
@@ -80,7 +80,7 @@ const lookingNode = (behind = 0, keeps = false) => {
   });
 };
 
-test('says of each node when it showed each change, and asks nobody again who has shown it', async () => {
+test('records when each node showed each change, and stops polling a node that has shown it', async () => {
   await using prompt = await lookingNode();
   await using late = await lookingNode(2);
   const request = life(['n1', 'n2']);
@@ -97,7 +97,7 @@ test('says of each node when it showed each change, and asks nobody again who ha
   expect(await rowsLeft()).toBe(0);
 });
 
-test('a node that keeps what it found is asked until the time is up, and the last answer is recorded', async () => {
+test('a node with a stale cache is polled until the time is up, and its last response is recorded', async () => {
   await using keeps = await lookingNode(0, true);
   const events = await eventsOf(clusterAt([keeps.url]), [checkSending('one', [life(['n1'], {}, 1_000)])]);
   const observations = observationsOf(events);
@@ -117,7 +117,7 @@ test('a node that keeps what it found is asked until the time is up, and the las
   expect(JSON.stringify(events)).not.toContain(keeps.requests[0]?.headers.authorization?.replace('Bearer ', ''));
 });
 
-test('a node that did not show a change is not asked about the next, the others are', async () => {
+test('a node that missed a change is not polled for the next, but the others are', async () => {
   await using good = await lookingNode();
   await using bad = await httpServer((_request, response) => {
     response.statusCode = 500;
@@ -133,7 +133,7 @@ test('a node that did not show a change is not asked about the next, the others 
   expect(bad.requests).toHaveLength(1);
 });
 
-test('a change that met no row ends the series: nobody could show it', async () => {
+test('a change that matched no row ends the series', async () => {
   await using server = await lookingNode();
   const nothing = write('nothing', "UPDATE tokens SET note = 'x' WHERE note = 'nobody'");
   const request = life(['n1'], { changes: [change('added', nothing, ['n1'], TIMEOUT_MS), change('deleted', take, ['n1'], TIMEOUT_MS)] });
@@ -142,7 +142,7 @@ test('a change that met no row ends the series: nobody could show it', async () 
   expect(server.requests).toHaveLength(0);
 });
 
-test('what was put there is taken away also when the run is interrupted meanwhile', async () => {
+test('test data is removed even when the run is interrupted', async () => {
   const stop = new AbortController();
   await using server = await httpServer(async (_request, response) => {
     expect(await rowsLeft()).toBe(1);
@@ -170,7 +170,7 @@ test('an interruption lets a save finish, so that the removal cannot overtake it
   expect(handled).toEqual(['POST', 'DELETE']);
 });
 
-test('what could not be taken away is told', async () => {
+test('test data that could not be removed is reported', async () => {
   await using server = await lookingNode();
   const request = life(['n1'], { teardown: [write('broken', 'DELETE FROM nowhere')] });
   const events = await eventsOf(clusterAt([server.url]), [checkSending('one', [request])]);

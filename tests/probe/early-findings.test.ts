@@ -5,7 +5,7 @@ import { startLab } from '../../packages/lab/src/start-lab.js';
 
 const tokenRows = (lab: Lab) => lab.mysql.root(`SELECT COUNT(*) AS n FROM ${lab.spec.environments.production.schema}.user_api_tokens`);
 
-test('a dead Redis is said while the listings that need it still hang, and they leave no trace', async () => {
+test('a dead Redis is reported while the listings that need it still hang, and they are not recorded', async () => {
   await using lab = await startLab({ engine: 'native', faults: ['redis-down'] });
   const before = await tokenRows(lab);
   const { document, view } = await checkLab(lab, { first: true });

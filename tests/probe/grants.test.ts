@@ -31,7 +31,7 @@ describe('the grants of docs/grants.md, on MariaDB and Redis', () => {
       'mysql.url',
       'store-credentials-rejected',
     ],
-  ])('%s: the setting is named, and nobody of the cluster', { timeout: 120_000 }, async (_case, statement, setting, finding) => {
+  ])('%s: the finding names the setting and no component', { timeout: 120_000 }, async (_case, statement, setting, finding) => {
     await makeAccounts(lab);
     await lab.mysql.root(statement.replace('SCHEMA', lab.spec.environments.production.schema));
     const { document } = await diagnoseByThem(lab);
@@ -46,7 +46,7 @@ describe('the grants of docs/grants.md, on MariaDB and Redis', () => {
   it.each([
     ['permission', ['-scan'], 'store-permission-denied'],
     ['password', ['resetpass', '>changed'], 'store-credentials-rejected'],
-  ])('Redis without the %s: the setting is named, and nobody of the cluster', { timeout: 120_000 }, async (_case, change, finding) => {
+  ])('Redis without the %s: the finding names the setting and no component', { timeout: 120_000 }, async (_case, change, finding) => {
     await makeAccounts(lab);
     await lab.redis.command('ACL', 'SETUSER', 'check_reader', ...change);
     const { document } = await diagnoseByThem(lab);

@@ -15,7 +15,7 @@ import { rawServer } from './support/servers.js';
 
 const NAME = 'node-1.example.test';
 
-/** A server with a certificate made so many days ago and good for 30; it tells how many requests reached it. */
+/** Starts a server that counts its requests. Its certificate was issued so many days ago and is valid for 30. */
 async function httpsServer(folder: string, name: string, age: number, maxVersion: 'TLSv1.2' | 'TLSv1.3' = 'TLSv1.3') {
   const pems = certificateFor(name, age);
   const ca = join(folder, `${name}-${age}.pem`);
@@ -64,7 +64,7 @@ async function judge(places: readonly { url: string; tls?: Tls }[], limits: Part
 
 const resultOf = async (url: string, tls: Tls, limits: Partial<Limits> = {}) => (await judge([{ url, tls }], limits)).verdict('n1/-/-/-/-');
 
-test('a certificate of the declared authority for the declared name, good for 28 days more, passes and nothing is asked', async () => {
+test('a trusted certificate for the declared name with 28 days left passes, and no request is sent', async () => {
   const result = await resultOf(good.url, { ca: good.ca, serverName: NAME });
   expect(result).toMatchObject({ status: 'pass', data: { daysLeft: 28, protocol: 'TLSv1.3', subject: `CN=${NAME}` } });
   expect(good.requests()).toBe(0);
@@ -84,13 +84,13 @@ test.each([
   expect(await resultOf(good.url, tls())).toMatchObject({ status: 'fail', code, data });
 });
 
-test('one that ended yesterday is named, with who issued it and when it ended, and is critical', async () => {
+test('a certificate that expired yesterday is critical, and is reported with its issuer and expiry', async () => {
   const { findings, verdict } = await judge([{ url: expired.url, tls: { ca: expired.ca, serverName: NAME } }]);
   expect(verdict('n1/-/-/-/-')).toMatchObject({ status: 'fail', code: 'certificate-expired', data: { daysLeft: -2, also: [] } });
   expect(findings).toMatchObject([{ id: 'certificate-expired', severity: 'critical', culprits: [{ factor: 'node', level: 'n1' }] }]);
 });
 
-test('one that ends before the days that are wanted is a warning', async () => {
+test('a certificate that expires within the minimum days is a warning', async () => {
   const { findings, verdict } = await judge([{ url: good.url, tls: { ca: good.ca, serverName: NAME } }], { minCertificateDays: 29 });
   expect(verdict('n1/-/-/-/-')).toMatchObject({ status: 'fail', code: 'certificate-expires-soon', data: { daysLeft: 28, minDays: 29 } });
   expect(findings).toMatchObject([{ id: 'certificate-expires-soon', severity: 'warning' }]);
@@ -104,7 +104,7 @@ test('a node that offers an older version than the others is named', async () =>
   expect(findings.map(({ id }) => id)).toEqual(['tls-differs']);
 });
 
-test('whoever listens and speaks no TLS is named, and whoever does not listen', async () => {
+test('a server without TLS and a closed port are both reported', async () => {
   await using plain = await rawServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   expect(await resultOf(plain.url.replace('http', 'https'), {})).toMatchObject({
     status: 'fail',
@@ -115,13 +115,13 @@ test('whoever listens and speaks no TLS is named, and whoever does not listen', 
   expect(await resultOf(closed, {})).toMatchObject({ status: 'fail', code: 'no-answer', data: { class: 'refused' } });
 });
 
-test('a handshake that never comes to its end is a timeout', async () => {
+test('a handshake that never ends is a time-out', async () => {
   await using silent = await rawServer(() => undefined);
   const result = await resultOf(silent.url.replace('http', 'https'), {}, { connectTimeoutMs: 200 });
   expect(result).toMatchObject({ status: 'fail', code: 'no-answer', data: { class: 'connect-timeout' } });
 });
 
-test('an authority that cannot be read is our own fault, not that of the place', async () => {
+test("an unreadable CA file is a local failure and not the target's", async () => {
   const result = await resultOf(good.url, { ca: join(folder, 'is-not-there.pem') });
   expect(result).toMatchObject({ status: 'unknown', code: 'observer-failed' });
 });

@@ -8,7 +8,7 @@ import { httpServer } from './support/servers.js';
 /** Reached only if the steps wait for the node that hangs: it responds after the last of them. */
 const SILENT_MS = 120_000;
 
-test('a node that hangs does not keep those waiting that need others', async () => {
+test('a node that hangs does not delay probes to other nodes', async () => {
   const arrivals = new EventEmitter();
   const lastStep = once(arrivals, '/three');
   await using good = await httpServer(({ url = '' }, response) => response.end('{}', () => arrivals.emit(url)));

@@ -7,7 +7,7 @@ import { CLOSED_URL } from '../support/closed-url.js';
 import { httpServer, type TestServer } from './support/servers.js';
 
 interface Chats extends TestServer {
-  /** Models asked for, in order. */
+  /** The requested models, in order. */
   readonly models: readonly string[];
   readonly mostAtOnce: () => number;
 }
@@ -54,7 +54,7 @@ async function sent(urls: readonly string[], chats: readonly ReturnType<typeof c
   return chats.flatMap(({ key }) => byKey.get(key) ?? []);
 }
 
-test('a provider is not asked again on a node where it failed, and the others are', async () => {
+test('a provider gets no second chat on a node where it failed, but other providers do', async () => {
   await using server = await chatNode(['bad']);
   const chats = [
     chat(node('n1'), 'direct', ['bad'], 1),
@@ -75,7 +75,7 @@ test('a failure on one node says nothing about another', async () => {
   expect(told(await sent([one.url, two.url], chats))).toEqual(['answered', 'answered']);
 });
 
-test('an answer that says cooldown ends it for that provider', async () => {
+test('a cooldown response stops further chats to that provider', async () => {
   await using server = await chatNode([], ['cold']);
   const chats = [chat(node('n1'), 'direct', ['cold'], 1), chat(node('n1'), 'direct', ['cold'], 2)];
   expect(told(await sent([server.url], chats))).toEqual(['answered', 'would-trip-cooldown']);
@@ -103,18 +103,18 @@ test('a chat over unknown providers is never sent, unless harm is allowed', asyn
   expect(told(await sent([server.url], chats, true))).toEqual(['answered']);
 });
 
-test('a node that refuses the connection is not its provider failing', async () => {
+test('a refused connection does not count against the provider', async () => {
   const chats = [chat(node('n1'), 'direct', ['p'], 1), chat(node('n1'), 'direct', ['p'], 2)];
   expect(told(await sent([CLOSED_URL], chats))).toEqual(['unanswered', 'unanswered']);
 });
 
-test('a reset after sending is the provider failing, as far as anybody can tell', async () => {
+test('a reset after sending counts against the provider', async () => {
   await using server = await httpServer((request) => request.socket.resetAndDestroy());
   const chats = [chat(node('n1'), 'direct', ['p'], 1), chat(node('n1'), 'direct', ['p'], 2)];
   expect(told(await sent([server.url], chats))).toEqual(['unanswered', 'would-trip-cooldown']);
 });
 
-test('through the balancer a provider must be good on every node that answers', async () => {
+test('a chat through the balancer needs a provider that works on every responding node', async () => {
   await using one = await chatNode();
   await using two = await chatNode(['half']);
   const controls = ['whole', 'half'].flatMap((provider) => ['n1', 'n2'].map((id) => chat(node(id), 'direct', [provider])));
@@ -122,7 +122,7 @@ test('through the balancer a provider must be good on every node that answers', 
   expect(told(await sent([one.url, two.url], chats, false, one.url)).slice(-2)).toEqual(['answered', 'would-trip-cooldown']);
 });
 
-test('a provider on a node is asked by one at a time, several providers at once', async () => {
+test('each provider gets one chat at a time from a node, and different providers run concurrently', async () => {
   await using server = await chatNode();
   await sent(
     [server.url],
@@ -137,7 +137,7 @@ test('a provider on a node is asked by one at a time, several providers at once'
   expect(busy.mostAtOnce()).toBeGreaterThan(1);
 });
 
-test('a provider that takes longer than its routes accept is asked once more there, in case it was chance', async () => {
+test('a chat that exceeds its latency limit is repeated once', async () => {
   await using server = await chatNode();
   const chats = [
     chat(node('n1'), 'direct', ['late'], 1, 1),
@@ -154,7 +154,7 @@ test('a provider that takes longer than its routes accept is asked once more the
   expect(outcome?.kind === 'withheld' && outcome.detail).toMatch(/late failed on n1 before: completed too late/);
 });
 
-/** Answers chats after so many milliseconds each, in order; from then on at once. */
+/** Responds to chats after the given delays, in order, and to later ones at once. */
 async function unevenNode(delays: readonly number[]): Promise<TestServer & { readonly prompts: readonly string[] }> {
   const prompts: string[] = [];
   const server = await httpServer((request, response) => {
@@ -174,7 +174,7 @@ async function unevenNode(delays: readonly number[]): Promise<TestServer & { rea
   return { ...server, prompts, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
 }
 
-test('one late answer is looked at twice at once, and holds nobody off where the second is in time', async () => {
+test('a late chat is repeated at once, and blocks nothing if the repeat is in time', async () => {
   await using server = await unevenNode([3_000]);
   const late = lookedAtTwice(node('n1'), ['p'], 'first', 1_000);
   const chats = [late, chat(node('n1'), 'direct', ['p'], 'next', 1_000), chat(node('n1'), 'rotation', ['p'])];
@@ -182,27 +182,27 @@ test('one late answer is looked at twice at once, and holds nobody off where the
   expect(server.prompts.slice(0, 3)).toEqual(['hello first', 'hello first, again', 'hello next']);
 });
 
-test('one late answer that is not looked at twice holds nobody off where the next is in time', async () => {
+test('a late chat without a repeat blocks nothing if the next is in time', async () => {
   await using server = await unevenNode([1_200]);
   const chats = [1, 2].map((nth) => chat(node('n1'), 'direct', ['p'], nth, 1_000));
   expect(told(await sent([server.url], [...chats, chat(node('n1'), 'rotation', ['p'])]))).toEqual(['answered', 'answered', 'answered']);
 });
 
-test('two late answers hold the rest off', async () => {
-  // Late also after the time that a busy machine itself has waited is taken off.
+test('two late chats block the remaining ones', async () => {
+  // The chat is late even after subtracting the time in which a busy machine was starved.
   await using server = await unevenNode([600, 600]);
   const chats = [lookedAtTwice(node('n1'), ['p'], 'first', 5), chat(node('n1'), 'direct', ['p'], 'next', 5)];
   expect(told(await sent([server.url], chats))).toEqual(['answered', 'would-trip-cooldown']);
   expect(server.prompts).toEqual(['hello first', 'hello first, again']);
 });
 
-test('a failure is not looked at twice', async () => {
+test('a failed chat is not repeated', async () => {
   await using server = await chatNode(['bad']);
   await sent([server.url], [lookedAtTwice(node('n1'), ['bad'], 1, 1)]);
   expect(server.models).toHaveLength(1);
 });
 
-test('the second look at a late chat has its node for itself, first ones go side by side', async () => {
+test('the repeat of a late chat runs alone on its node, while first chats run concurrently', async () => {
   const mostAtOnceOf = async (changes: Partial<ChatHarm>): Promise<number> => {
     await using server = await chatNode();
     const chats = ['a', 'b', 'c'].map((provider) => {

@@ -11,7 +11,7 @@ import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { startFakeAisbf } from '../../packages/fake-aisbf/src/index.js';
 import { httpServer, type TestServer } from './support/servers.js';
 
-/** Longer than a response that is kept as it is, by far. */
+/** This is far longer than a response that is kept unchanged. */
 const MODELS = 3_000;
 const models = Array.from({ length: MODELS }, (_, nth) => `openrouter/vendor-${nth % 50}-model-${nth}`);
 
@@ -43,7 +43,7 @@ const describing = (node: string, change: (item: object, nth: number) => object 
     response.end(JSON.stringify({ ...rest, data: data.map(change) }));
   });
 
-/** Three such nodes. */
+/** Starts 3 such nodes. */
 async function describedNodes(changeAt: (node: number) => (item: object, nth: number) => object) {
   const fakes = await Promise.all([1, 2, 3].map(() => startFakeAisbf({ models })));
   const proxies = await Promise.all(fakes.map(({ url }, at) => describing(url, changeAt(at + 1))));

@@ -35,7 +35,7 @@ async function isConnected(rows: unknown): Promise<boolean> {
   }
 }
 
-test('an idle connection that the server closed is opened anew without a word', async () => {
+test('an idle connection that the server closed is reopened silently', async () => {
   await stores.mariadb.script('SET GLOBAL wait_timeout = 1');
   const account = reader();
   try {
@@ -51,7 +51,7 @@ test('an idle connection that the server closed is opened anew without a word', 
   }
 });
 
-test('a locked table is told within seconds, the second time at once, and others are read meanwhile', async () => {
+test('a locked table is reported within seconds and then at once, while other tables are still read', async () => {
   const other = await createConnection(stores.mysqlTarget.url.reveal());
   const account = reader();
   try {
@@ -67,7 +67,7 @@ test('a locked table is told within seconds, the second time at once, and others
   }
 });
 
-test('no room for another connection is a limit, not an outage', async () => {
+test('too many connections are reported as a limit, not an outage', async () => {
   await stores.mariadb.script("ALTER USER 'tester'@'%' WITH MAX_USER_CONNECTIONS 1");
   const [first, second] = [reader(), reader()];
   try {

@@ -4,7 +4,7 @@ import { ObserverWatch } from '../../packages/aisbf-check/src/probe/targets/loca
 
 const BLOCKED_MS = 900;
 
-test.each([50, 495])('a process that stands still after %i ms says when', async (afterMs) => {
+test.each([50, 495])('a stall of the process after %i ms is recorded with its time', async (afterMs) => {
   const started = performance.now();
   const now = () => performance.now() - started;
   const watch = new ObserverWatch(now);
@@ -20,7 +20,7 @@ test.each([50, 495])('a process that stands still after %i ms says when', async 
   expect(cores).toBeGreaterThan(0);
 });
 
-test('counts lost connections and failures of its own', () => {
+test('counts lost connections and local failures', () => {
   const watch = new ObserverWatch(() => 0);
   watch.record({ kind: 'unanswered', class: 'reset', message: '' }, 1);
   watch.record({ kind: 'unanswered', class: 'refused', message: '' }, 1);
@@ -28,7 +28,7 @@ test('counts lost connections and failures of its own', () => {
   expect(watch.close()).toMatchObject({ lostConnections: 1, ownFailures: 3 });
 });
 
-test('work of its own between probes is no sign of a busy machine', async () => {
+test("the tool's own work between probes is no sign of a busy machine", async () => {
   const watch = new ObserverWatch(() => performance.now());
   await new Promise((resolve) => setTimeout(resolve, 30));
   const duringMs = watch.aside(() => {

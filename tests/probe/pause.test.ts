@@ -10,7 +10,7 @@ import { httpServer } from './support/servers.js';
 
 const later: HttpRequest = { ...get(node('n1'), '/later'), pauseMs: 300 };
 
-test('a question with a pause is sent after it', async () => {
+test('a probe with a pause is sent after the pause', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const seen = observationsOf(await eventsOf(clusterOf([server.url]), [checkSending('one', [later, get(node('n1'), '/now')])]));
   expect(server.requests.map(({ url }) => url).toSorted()).toEqual(['/later', '/now']);
@@ -18,7 +18,7 @@ test('a question with a pause is sent after it', async () => {
   expect(seen.find(({ question: request }) => request.key === later.key)?.atMs).toBeGreaterThanOrEqual(299);
 });
 
-test('a pause keeps nobody waiting, nor an interrupted run, which sends nothing after it', async () => {
+test('a pause delays neither other probes nor an interruption, after which nothing is sent', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const stop = new AbortController();
   const events = run(clusterOf([server.url]), [checkSending('one', [{ ...later, pauseMs: 600_000 }, get(node('n1'), '/now')])], {
@@ -36,7 +36,7 @@ test('a pause keeps nobody waiting, nor an interrupted run, which sends nothing 
 
 const root = JSON.stringify({ message: 'AI Proxy Server is running', providers: [], rotations: [], autoselect: [] });
 
-/** A server that writes its Date anew once a second, as uvicorn does, and stood still for a minute until just now. */
+/** A server that updates its Date header once a second, as uvicorn does, and has just stood still for a minute. */
 function nodeWithDate(firstTellsOld: boolean) {
   let sent = 0;
   return httpServer((_request, response) => {
@@ -46,7 +46,7 @@ function nodeWithDate(firstTellsOld: boolean) {
   });
 }
 
-test('a node that stood still and tells the time of then is asked again, and not blamed', async () => {
+test('a node with a stale Date header after a standstill is probed again and not blamed', async () => {
   await using still = await nodeWithDate(true);
   await using other = await nodeWithDate(false);
   const cluster = clusterOf([still.url, other.url]);

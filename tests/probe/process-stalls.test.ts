@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { OwnPauses } from '../../packages/aisbf-check/src/probe/transports/stores/event-loop-stalls.js';
 
-test('a stretch in which this process did nothing is told once, however soon after the last look it began', async () => {
+test('a stall of this process is reported once, however soon after the last reading it began', async () => {
   const pauses = new OwnPauses();
   try {
     await sleep(20);

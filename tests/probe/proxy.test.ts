@@ -28,7 +28,7 @@ const through = (server: ProxyServer, noProxy: readonly string[] = []): Pick<Clu
   proxy: { by: 'file', source: 'url', http: server, https: server, noProxy },
 });
 
-/** A node that says what reached it. */
+/** A node that echoes the request that reached it. */
 const echo = () =>
   httpServer((request, response) => {
     const { host, authorization, connection } = request.headers;
@@ -47,8 +47,8 @@ const bodyOf = (outcome: Outcome): unknown =>
 
 const health: HttpRequest = get(node('n1'), '/health?x=1');
 
-describe('a declared proxy, asked over plain HTTP', () => {
-  it('is handed each request, and the node is asked for its own address with our token', async () => {
+describe('a declared proxy with plain HTTP', () => {
+  it('receives each request, and the node gets its own address and our token', async () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port } });
     const body = bodyOf(await outcomeOf(clusterOf([PLAIN], through({ url: proxy.url })), health));
@@ -56,14 +56,14 @@ describe('a declared proxy, asked over plain HTTP', () => {
     expect(body).toMatchObject({ url: '/health?x=1', host: 'node-1.example.test', authorization: expect.stringMatching(/^Bearer /) });
   });
 
-  it('is told its own credentials, which no node sees', async () => {
+  it('receives its own credentials, which no node sees', async () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port }, login: LOGIN });
     const cluster = clusterOf([PLAIN], through({ url: proxy.url, login: new Secret('PW', LOGIN) }));
     expect(bodyOf(await outcomeOf(cluster, health))).toMatchObject({ names: expect.not.arrayContaining(['proxy-authorization']) });
   });
 
-  it('is asked for a tunnel where the node wants a Host header of its own', async () => {
+  it('opens a tunnel if the node needs its own Host header', async () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port } });
     const nodes = [{ id: 'n1', url: PLAIN, host: 'ai.example' }];
@@ -80,7 +80,7 @@ describe('a declared proxy, asked over plain HTTP', () => {
     expect([one, two].map(({ requests }) => requests.map(({ url }) => url))).toEqual([['/a'], ['/b']]);
   });
 
-  it('is not asked for loopback', async () => {
+  it('is not used for loopback', async () => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { [`127.0.0.1:${server.port}`]: server.port } });
     const outcome = await outcomeOf(clusterOf([server.url], through({ url: proxy.url })), health);
@@ -90,7 +90,7 @@ describe('a declared proxy, asked over plain HTTP', () => {
 
   const own = ownAddress();
   it.skipIf(own === undefined)('is asked for an address that is not loopback, but not for an exception', async () => {
-    // Nobody listens there; what matters is who is asked.
+    // Nothing listens there. The test checks only where the request goes.
     const address = `http://${own}:9`;
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { [`${own}:9`]: server.port } });
@@ -102,7 +102,7 @@ describe('a declared proxy, asked over plain HTTP', () => {
   });
 });
 
-describe('a declared proxy, between us and TLS', () => {
+describe('a declared proxy with TLS', () => {
   const pems = certificateFor('node-1.example.test', 1);
   let folder: string;
   let ca: string;
@@ -132,7 +132,7 @@ describe('a declared proxy, between us and TLS', () => {
   const safe = (proxy: ProxyServer, tls: { ca?: string; serverName?: string } = { ca }): Cluster =>
     clusterOf([], { nodes: [{ id: 'n1', url: SAFE, tls }], ...through(proxy) });
 
-  it('connects us, and the certificate is verified by ourselves', async () => {
+  it('opens a tunnel, and the client verifies the certificate', async () => {
     await using proxy = await proxied();
     expect(bodyOf(await outcomeOf(safe({ url: proxy.url }), get(node('n1'), '/secret-path')))).toEqual({ status: 'ok' });
     expect(proxy.asked).toEqual(['CONNECT node-1.example.test:443']);
@@ -152,7 +152,7 @@ describe('a declared proxy, between us and TLS', () => {
     expect(proxy.asked).toEqual(['CONNECT node-1.example.test:443']);
   });
 
-  it('may itself be asked over TLS, of whose certificate it is told as of the proxy', async () => {
+  it("may itself use TLS, and a bad certificate is reported as the proxy's", async () => {
     await using proxy = await proxied({ tls: certificateFor('127.0.0.1', 1) });
     const outcome = await outcomeOf(safe({ url: proxy.url }), health);
     expect(outcome).toMatchObject({ class: 'proxy', proxy: { trouble: 'unreachable' }, message: expect.stringContaining('SIGNED') });
@@ -175,7 +175,7 @@ describe('a declared proxy, between us and TLS', () => {
     expect(await outcomeOf(safe({ url: proxy.url }), tlsRequest(node('n1')))).toMatchObject(expected);
   });
 
-  it('that nobody answers for is at fault', async () => {
+  it('is at fault if it is unreachable', async () => {
     const expected = {
       class: 'proxy',
       proxy: { url: CLOSED_URL, trouble: 'unreachable' },
@@ -185,14 +185,14 @@ describe('a declared proxy, between us and TLS', () => {
     expect(await outcomeOf(safe({ url: CLOSED_URL }), tlsRequest(node('n1')))).toMatchObject(expected);
   });
 
-  it('that hangs up or speaks no HTTP is at fault', async () => {
+  it('is at fault if it closes the connection or does not speak HTTP', async () => {
     await using silent = await rawServer((socket) => socket.destroy());
     await using garbled = await rawServer((socket) => socket.end('hello\r\n'));
     for (const { url } of [silent, garbled])
       expect(await outcomeOf(safe({ url }), health)).toMatchObject({ class: 'proxy', proxy: { trouble: 'failed' } });
   });
 
-  it('gives no look at a certificate where it lets no handshake through, and the check says why', async () => {
+  it('hides the certificate if it blocks the handshake, and the check says why', async () => {
     await using proxy = await proxied({ refuses: 403 });
     const { view, document } = await runChecks({ cluster: safe({ url: proxy.url }), checks: [tlsCheck] });
     expect(view.cells.map(({ verdict }) => [verdict.status, verdict.code])).toEqual([['unknown', 'proxy-failed']]);
@@ -200,7 +200,7 @@ describe('a declared proxy, between us and TLS', () => {
   });
 });
 
-describe('what a proxy says of itself when it is handed a request', () => {
+describe("a proxy's own response to a forwarded request", () => {
   const says = async (more: Partial<ForwardProxyOptions>, login?: string): Promise<Outcome> => {
     await using server = await echo();
     await using proxy = await startForwardProxy({ hosts: { 'node-1.example.test:80': server.port }, ...more });
@@ -208,7 +208,7 @@ describe('what a proxy says of itself when it is handed a request', () => {
     return await outcomeOf(clusterOf([PLAIN], through(own)), health);
   };
 
-  it('is never taken for the node', async () => {
+  it("is never mistaken for the node's", async () => {
     expect(await says({ login: LOGIN })).toMatchObject({ class: 'proxy', proxy: { trouble: 'credentials' } });
     const wrong = await says({ login: LOGIN }, 'me:another-password-canary');
     expect(wrong).toMatchObject({ class: 'proxy', message: expect.stringContaining('it rejects the credentials (HTTP 407)') });
@@ -219,11 +219,11 @@ describe('what a proxy says of itself when it is handed a request', () => {
     expect(await says({ refuses: 403, says: rfc })).toMatchObject({ class: 'proxy', proxy: { trouble: 'denied' } });
   });
 
-  it('is the answer of the node where nothing shows whose it is', async () => {
+  it("counts as the node's if nothing identifies the proxy", async () => {
     expect(await says({ refuses: 502 })).toMatchObject({ kind: 'answered', answer: { status: 502 } });
   });
 
-  it('does not count where the node itself says it, without a proxy', async () => {
+  it('is not assumed if the node sends the same without a proxy', async () => {
     await using server = await httpServer((_request, response) => response.writeHead(407, { 'x-squid-error': 'ERR_DNS_FAIL 0' }).end('{}'));
     expect(await outcomeOf(clusterOf([server.url]), health)).toMatchObject({ kind: 'answered', answer: { status: 407 } });
   });
@@ -249,7 +249,7 @@ describe('the diagnosis', () => {
     expect(report + JSON.stringify(document)).not.toContain('canary');
   });
 
-  it('blames what is wrong where the proxy lets all through, and says what a proxy keeps from sight', async () => {
+  it('blames the real cause if the proxy passes everything, and says what the proxy hides', async () => {
     await using server = await httpServer((_request, response) => {
       response.setHeader('content-type', 'application/json').end(JSON.stringify({ message: 'AI Proxy Server is running', status: 'ok' }));
     });

@@ -17,7 +17,7 @@ const identities = ['ada', 'ben', 'eve'].map(
   (id): Identity => ({ id, kind: 'global', token: new Secret(id.toUpperCase(), `token-of-${id}`) }),
 );
 
-/** Every identity asks every node for one page. */
+/** Every identity requests one page from every node. */
 const pages: Check = {
   id: 'pages',
   title: 'every node answers everybody',
@@ -43,7 +43,7 @@ const pages: Check = {
   },
 };
 
-/** Fails two requests in five, the first one among them: whoever asks. */
+/** Fails 2 requests in 5 for any caller, including the first. */
 const flaky = (): Promise<TestServer> => {
   let count = 0;
   return httpServer((_, response) => {
@@ -69,7 +69,7 @@ async function causes(options: RunChecksOptions) {
   return { document, view, named };
 }
 
-test('a node that fails now and then is named once its requests are repeated', async () => {
+test('a node that fails intermittently is named once its requests are repeated', async () => {
   await using one = await healthy();
   await using two = await flaky();
   await using three = await healthy();
@@ -91,7 +91,7 @@ test('a node that fails now and then is named once its requests are repeated', a
   }
 });
 
-test('where everything passes, or the cause is plain, nothing is repeated', async () => {
+test('nothing is repeated if everything passes or the cause is clear', async () => {
   await using one = await healthy();
   await using two = await healthy();
   await using down = await httpServer((_, response) => response.writeHead(500).end());

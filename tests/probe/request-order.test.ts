@@ -7,7 +7,7 @@ import { httpServer } from './support/servers.js';
 const numbered = Array.from({ length: 24 }, (_, nth): HttpRequest => ({ ...get(node('n1'), `/${nth}`), fresh: true, inTurn: true }));
 const pathsOf = (requests: readonly HttpRequest[]): readonly string[] => requests.map(({ path }) => path);
 
-test('questions whose order counts arrive one after the other, as they were asked for', async () => {
+test('ordered requests arrive one by one, in the order that the check gave', async () => {
   let underWay = 0;
   let most = 0;
   await using server = await httpServer((_request, response) => {
@@ -23,7 +23,7 @@ test('questions whose order counts arrive one after the other, as they were aske
   expect(most).toBe(1);
 });
 
-test('one that is never answered does not keep the others waiting, and they are sent in their order', async () => {
+test('an ordered request that hangs does not block the others, which keep their order', async () => {
   const silent = '/1';
   await using server = await httpServer((request, response) => {
     if (request.url !== silent) response.end('{}');

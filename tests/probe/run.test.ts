@@ -28,14 +28,14 @@ test('events come in order: started, decided, planned, observed, ended', async (
   expect(events.at(-1)).toMatchObject({ spent: { requests: 1, completions: 0 } });
 });
 
-test('equal questions of several checks are asked once', async () => {
+test('equal probes of several checks are sent once', async () => {
   await using server = await ok();
   const same = get(node('n1'), '/a');
   await eventsOf(clusterOf([server.url]), [checkSending('one', [same]), checkSending('two', [{ ...same }])]);
   expect(server.requests).toHaveLength(1);
 });
 
-test('a check asks on what it has seen, round after round', async () => {
+test('a check chooses its next probes from earlier responses', async () => {
   await using server = await ok();
   const first = get(node('n1'), '/first');
   const second = get(node('n1'), '/second');
@@ -60,7 +60,7 @@ test('a check that throws neither ends the run nor goes unnoticed', async () => 
   expect(events.at(-1)).toMatchObject({ type: 'run-ended', problems: [expect.stringContaining('broken')] });
 });
 
-test('a check that cannot say its cells keeps one, so that it is judged', async () => {
+test('a check that fails to list its test cases keeps one, so that it is reported', async () => {
   const broken = {
     ...checkSending('broken', []),
     cells: () => {
@@ -71,7 +71,7 @@ test('a check that cannot say its cells keeps one, so that it is judged', async 
   expect(events.find((event) => event.type === 'planned')).toMatchObject({ cells: [{ check: 'broken' }] });
 });
 
-test('a check that never stops asking is stopped', async () => {
+test('a check that never stops probing is stopped', async () => {
   await using server = await ok();
   const endless = checkSending('endless', function* () {
     for (let nth = 0; ; nth++) yield* observe(get(node('n1'), `/${nth}`));
@@ -80,7 +80,7 @@ test('a check that never stops asking is stopped', async () => {
   expect(events.at(-1)).toMatchObject({ interrupted: expect.stringContaining('rounds') });
 });
 
-test('what is not allowed is not sent', async () => {
+test('a probe without its permission is not sent', async () => {
   await using server = await ok();
   const request = chat(node('n1'), 'direct', ['p']);
   const outcomes = await outcomesOf(clusterOf([server.url]), [request]);
@@ -97,7 +97,7 @@ test('beyond the budget nothing is sent', async () => {
   expect(server.requests).toHaveLength(3);
 });
 
-test('never more at once to one node than its limit', async () => {
+test('concurrent requests to one node never exceed its limit', async () => {
   let now = 0;
   let most = 0;
   await using server = await httpServer((_request, response) => {
@@ -112,7 +112,7 @@ test('never more at once to one node than its limit', async () => {
   expect(most).toBe(2);
 });
 
-test('a fresh question goes over a connection of its own', async () => {
+test('a fresh request uses a new connection', async () => {
   const ports: (number | undefined)[] = [];
   await using server = await httpServer((request, response) => {
     ports.push(request.socket.remotePort);
@@ -148,7 +148,7 @@ test('a Host header is sent where one is declared, and a base path is kept', asy
   expect(server.requests[0]).toMatchObject({ url: '/base/a', headers: { host: 'ai.example' } });
 });
 
-test('a drained node and an undeclared balancer are not asked', async () => {
+test('a drained node and an undeclared balancer are not probed', async () => {
   await using server = await ok();
   const drain = { reason: 'repair', expires: '2099-01-01' };
   const cluster = clusterOf([], { nodes: [{ id: 'n1', url: server.url, drain }] });
@@ -158,7 +158,7 @@ test('a drained node and an undeclared balancer are not asked', async () => {
   expect(server.requests).toHaveLength(0);
 });
 
-test('interrupted, a run ends soon and says what it did not ask', async () => {
+test('an interrupted run ends soon and records what it did not send', async () => {
   const stop = new AbortController();
   await using server = await httpServer(() => stop.abort(new Error('Ctrl-C')));
   const reads = ['/a', '/b'].map((path) => get(node('n1'), path));
@@ -170,14 +170,14 @@ test('interrupted, a run ends soon and says what it did not ask', async () => {
   expect(events.at(-1)).toMatchObject({ type: 'run-ended', interrupted: 'Ctrl-C' });
 });
 
-test('whoever stops reading ends the run', async () => {
+test('the run ends when its reader stops iterating', async () => {
   await using server = await httpServer(() => undefined);
   const checks = [checkSending('one', [get(node('n1'), '/a')])];
   for await (const event of run(clusterOf([server.url]), checks, { contract: CONTRACT })) if (event.type === 'planned') break;
   expect(server.requests.length).toBeLessThanOrEqual(1);
 });
 
-test('a selection narrows the cells', async () => {
+test('a selection narrows the test cases', async () => {
   const two = {
     ...checkSending('two', []),
     cells: () => [
@@ -190,7 +190,7 @@ test('a selection narrows the cells', async () => {
   expect(events.find((event) => event.type === 'planned')).toMatchObject({ cells: [{ node: 'n2' }] });
 });
 
-test('auto asks the nodes which contract they keep, and drained or dead nodes do not matter', async () => {
+test('contract auto is detected from the nodes, ignoring drained and dead ones', async () => {
   await using server = await httpServer((request, response) => {
     const body = request.url === '/version' && request.headers.authorization === `Bearer ${OPS_TOKEN}` ? { version: '0.99.92' } : {};
     response.statusCode = 'version' in body ? 200 : 401;

@@ -11,7 +11,7 @@ const PASSWORD = 'pass word&canary=0123456789';
 const COOKIE = 'canary-cookie.AbCdEfGh.0123456789';
 const account: DashboardAccount = { id: 'desk', username: 'desk', password: new Secret('DESK_PASSWORD', PASSWORD) };
 
-test('a login form is sent as a form, its cookie goes with the next question of that session, and no secret is recorded', async () => {
+test('a login is sent as a form, its cookie goes with the next request of that session, and no secret is recorded', async () => {
   const bodies: string[] = [];
   await using server = await httpServer((request, response) => {
     let body = '';

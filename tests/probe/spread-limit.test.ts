@@ -12,7 +12,7 @@ const REQUESTS = 20;
 const often = { requests_per_minute: REQUESTS, requests_per_hour: 1000 };
 const limiter = (): RateLimiter => new RateLimiter({ enabled: true, api: often, general: often });
 
-/** As a node answers that knows the token, and counts by this limiter. */
+/** Responds like a node that knows the token and uses this rate limiter. */
 const limitedBy = (counter: RateLimiter): Promise<TestServer> =>
   httpServer((request, response) => {
     const limited = counter.check(request.url ?? '', request.headers.authorization ?? '');
@@ -61,7 +61,7 @@ test.each<readonly [RateLimit['counted'], RateLimit['counted'], string]>([
   for (const { headers } of one.requests) expect(headers.authorization).toBe(`Bearer ${TOKEN}`);
 });
 
-test('without leave to spend nothing is asked', async () => {
+test('nothing is sent without the permission to spend', async () => {
   await using one = await limitedBy(limiter());
   await using two = await limitedBy(limiter());
   const { verdict } = await judge([one, two], { rateLimit: declared('node'), allow: [] });
@@ -69,7 +69,7 @@ test('without leave to spend nothing is asked', async () => {
   expect(one.requests).toEqual([]);
 });
 
-test('a second run within the window tells that the identity was used, and blames nobody', async () => {
+test('a second run within the window reports that the identity was used, and blames no component', async () => {
   const shared = limiter();
   for (let sent = 0; sent < 5; sent += 1) shared.check('/api/x', `Bearer ${TOKEN}`, Date.now() - 30_000);
   await using one = await limitedBy(shared);

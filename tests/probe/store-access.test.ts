@@ -78,6 +78,6 @@ test.each([
   ["READONLY You can't write against a read only replica.", 'store-unready'],
   ['Protocol error, got "\\u0015" as reply type byte. Please report this.', 'store-tls'],
   ['ERR unknown command', 'store-error'],
-])('Redis said %s', (message, expected) => {
+])('classifies the Redis error %s', (message, expected) => {
   expect(classifyStoreError(new Error(message))).toBe(expected);
 });

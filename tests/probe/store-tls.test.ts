@@ -21,7 +21,7 @@ let warden: Warden;
 let mariadb: Mariadb;
 let redis: RedisServer;
 let tlsPort: PortHold;
-/** Of a Redis that wants a certificate of its clients, and has one for `cache.example`. */
+/** The settings of a Redis that requires client certificates and has a certificate for `cache.example`. */
 let strict: PortHold;
 
 const tlsArgs = (port: number, certificate: string, clients: 'yes' | 'no'): readonly string[] => [
@@ -70,13 +70,13 @@ async function redisAt(url: string, tls?: Tls): Promise<Outcome | undefined> {
   return (await outcomesOf(clusterOf([], { redis: target, limits }), [request])).get(request.key);
 }
 
-test('an account of MySQL that requires TLS is not one with a wrong password', async () => {
+test('a MySQL account that requires TLS is not mistaken for a wrong password', async () => {
   expect(await mysqlAs('plain:p')).toMatchObject({ kind: 'answered' });
   expect(await mysqlAs('tls:t')).toMatchObject({ kind: 'unanswered', class: 'store-tls', message: expect.stringContaining('TLS only') });
   expect(await mysqlAs('tls:wrong')).toMatchObject({ kind: 'unanswered', class: 'store-rejected' });
 });
 
-test('a server of MySQL that requires TLS', async () => {
+test('a MySQL server that requires TLS', async () => {
   await mariadb.root('SET GLOBAL require_secure_transport = ON');
   try {
     expect(await mysqlAs('plain:p')).toMatchObject({ kind: 'unanswered', class: 'store-tls' });

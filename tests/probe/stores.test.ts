@@ -68,7 +68,7 @@ test('a slow statement is store-timeout', async () => {
   expect(await send(sql('SELECT SLEEP(30)'), { limits })).toMatchObject({ kind: 'unanswered', class: 'store-timeout' });
 });
 
-test('stores that refuse and stores that keep silent are told apart', async () => {
+test('a store that refuses connections is distinguished from one that hangs', async () => {
   const refused = { url: new Secret('URL', 'mysql://a:b@127.0.0.1:1/shop') };
   expect(await send(sql('SELECT 1'), { mysql: refused })).toMatchObject({ class: 'store-refused' });
   await using silent = await rawServer(() => undefined);
@@ -84,14 +84,14 @@ test('stores that refuse and stores that keep silent are told apart', async () =
   expect(await send(ttl, at(silent.port))).toMatchObject({ class: 'store-timeout' });
 });
 
-test('what is not declared is not asked', async () => {
+test('an undeclared store is not probed', async () => {
   const { mysql: _mysql, redis: _redis, ...bare } = clusterHere();
   const requests = [sql('SELECT 1'), redisRequest({ name: 'ttl', key: 'k' })];
   const outcomes = await outcomesOf(bare, requests);
   expect([...outcomes.values()].map((outcome) => outcome.kind === 'withheld' && outcome.because)).toEqual(['need-missing', 'need-missing']);
 });
 
-test('Redis: lives of keys, names by pattern, counts by prefix', async () => {
+test('Redis: reads key lifetimes, names by pattern, and counts by prefix', async () => {
   await stores.redis.command('SET', 'p:response:1', 'v', 'EX', '100');
   await stores.redis.command('SET', 'p:aisbf:x', 'v');
   await stores.redis.command('SET', 'other:things:9', 'v');
@@ -133,7 +133,7 @@ test('Redis: the idle time of a key, and none of an absent one', async () => {
   expect(await send(redisRequest({ name: 'idle', key: 'absent' }))).toEqual({ kind: 'answered', answer: { kind: 'redis' } });
 });
 
-test('a sweep stops at its bound and says so', async () => {
+test('a key scan stops at its limit and says so', async () => {
   await Promise.all(Array.from({ length: 300 }, (_, index) => stores.redis.command('SET', `many:${index}`, 'v')));
   const limits = { ...LIMITS, maxScannedKeys: 50 };
   expect(await send(redisRequest({ name: 'count-by-prefix', prefixes: [] }), { limits })).toMatchObject({ answer: { truncated: true } });

@@ -17,7 +17,7 @@ const NAME = 'node-1.example.test';
 const DAY_MS = 86_400_000;
 const request = get(node('n1'), '/health');
 
-/** A server whose certificate is its own authority, made so many days ago and good for 30; it tells what reached it. */
+/** Starts a server that records its requests. Its self-signed certificate was issued so many days ago and is valid for 30. */
 async function tlsServer(
   folder: string,
   age: number,
@@ -72,7 +72,7 @@ describe('TLS is verified', () => {
     await rm(folder, { recursive: true });
   });
 
-  it('an own authority and the declared name are enough', async () => {
+  it('a private CA and the declared name are enough', async () => {
     expect(await send(good.url, { ca: good.ca, serverName: NAME })).toMatchObject({ kind: 'answered', answer: { status: 200 } });
     expect(good.seen).toEqual(['/health']);
   });
@@ -81,18 +81,18 @@ describe('TLS is verified', () => {
     ['an authority nobody declared', () => ({ serverName: NAME })],
     ['another name than the certificate has', () => ({ ca: good.ca, serverName: 'node-2.example.test' })],
     ['the address instead of the name', () => ({ ca: good.ca })],
-  ])('%s is tls, and nothing was sent', async (_what, tls) => {
+  ])('%s is a TLS error, and nothing is sent', async (_what, tls) => {
     const before = good.seen.length;
     expect(await send(good.url, tls())).toMatchObject({ kind: 'unanswered', class: 'tls' });
     expect(good.seen).toHaveLength(before);
   });
 
-  it('an expired certificate is tls', async () => {
+  it('an expired certificate is a TLS error', async () => {
     expect(await send(expired.url, { ca: expired.ca, serverName: NAME })).toMatchObject({ kind: 'unanswered', class: 'tls' });
     expect(expired.seen).toEqual([]);
   });
 
-  it('a client certificate is shown to a server that demands one, and without it nothing is answered', async () => {
+  it('a server that requires a client certificate responds only if it gets one', async () => {
     const pems = selfsigned.generate([{ name: 'commonName', value: 'checker' }], { keySize: 2048, days: 30 });
     const [cert, key] = [join(folder, 'client.pem'), join(folder, 'client.key')];
     await writeFile(cert, pems.cert);

@@ -3,7 +3,7 @@ import { checkSending, clusterOf, eventsOf, observationsOf } from '../../package
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
 
-test('every request carries a traceparent of its own, of one trace, which is in its observation', async () => {
+test('every request has its own traceparent within one trace, and its observation records it', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const requests = Array.from({ length: 20 }, (_, nth) => get(node('n1'), `/${nth}`));
   const observations = observationsOf(await eventsOf(clusterOf([server.url]), [checkSending('asking', requests)]));
@@ -18,7 +18,7 @@ test('every request carries a traceparent of its own, of one trace, which is in 
   expect(new Set(parts.map(([, , span]) => span)).size).toBe(20);
 });
 
-test('what was not sent has none', async () => {
+test('a skipped request has no traceparent', async () => {
   await using server = await httpServer((_request, response) => response.end('{}'));
   const events = await eventsOf(clusterOf([server.url], { budget: { requests: 0 } }), [checkSending('asking', [get(node('n1'), '/')])]);
   expect(observationsOf(events).map(({ traceparent }) => traceparent)).toEqual([undefined]);

@@ -18,35 +18,35 @@ async function ask(url: string, limits: Partial<typeof LIMITS> = {}): Promise<Ou
 
 const classOf = (outcome: Outcome): string => (outcome.kind === 'unanswered' ? outcome.class : outcome.kind);
 
-test('a refused connection is refused', async () => {
+test('a refused connection is classified as refused', async () => {
   expect(classOf(await ask(CLOSED_URL))).toBe('refused');
 });
 
-test('a name that does not exist is dns', async () => {
+test('a name that does not exist is classified as dns', async () => {
   expect(classOf(await ask('http://nowhere.invalid'))).toBe('dns');
 });
 
-test('a connection reset after the request is reset', async () => {
+test('a reset after the request is classified as reset', async () => {
   await using server = await rawServer((socket) => socket.resetAndDestroy());
   expect(classOf(await ask(server.url))).toBe('reset');
 });
 
-test('a connection closed without an answer is closed', async () => {
+test('a connection closed without a response is classified as closed', async () => {
   await using server = await rawServer((socket) => socket.end());
   expect(classOf(await ask(server.url))).toBe('closed');
 });
 
-test('garbage instead of HTTP is protocol', async () => {
+test('a response that is not HTTP is classified as protocol', async () => {
   await using server = await rawServer((socket) => socket.end('\u0000\u0001 this is no HTTP at all \r\n\r\n'));
   expect(classOf(await ask(server.url))).toBe('protocol');
 });
 
-test('headers larger than the cap are protocol', async () => {
+test('headers larger than the limit are classified as protocol', async () => {
   await using server = await rawServer((socket) => socket.end(`HTTP/1.1 200 OK\r\nx-big: ${'a'.repeat(200_000)}\r\n\r\n`));
   expect(classOf(await ask(server.url))).toBe('protocol');
 });
 
-test('no answer at all is headers-timeout, by the deadline of the whole request', async () => {
+test('no response within the time-out of the whole request is classified as headers-timeout', async () => {
   await using server = await rawServer(() => undefined);
   expect(classOf(await ask(server.url, { requestTimeoutMs: 200 }))).toBe('headers-timeout');
 });
@@ -74,7 +74,7 @@ test('a dripping body ends by the deadline as body-timeout', async () => {
 test.each([
   ['chunked', 'transfer-encoding: chunked\r\n\r\n5\r\nhello\r\n'],
   ['of a known length', 'content-length: 100\r\n\r\nhello'],
-])('a body %s that breaks off is an answer, marked incomplete', async (_name, rest) => {
+])('a truncated body %s is a response, marked incomplete', async (_name, rest) => {
   await using server = await rawServer((socket) => socket.end(`HTTP/1.1 200 OK\r\n${rest}`));
   const outcome = await ask(server.url);
   expect(outcome).toMatchObject({ kind: 'answered', answer: { status: 200, body: 'hello', incomplete: true } });
@@ -94,7 +94,7 @@ test('odd and huge header values are bounded', async () => {
   expect(big?.length).toBeLessThan(3_000);
 });
 
-test('a redirect is an answer: the other origin is never asked, so it never sees the token', async () => {
+test('a redirect is not followed, so the other origin never sees the token', async () => {
   await using other = await httpServer((_request, response) => response.end('{}'));
   await using server = await httpServer((_request, response) => response.writeHead(302, { location: `${other.url}/stolen` }).end());
   expect(await ask(server.url)).toMatchObject({ kind: 'answered', answer: { status: 302 } });
@@ -102,7 +102,7 @@ test('a redirect is an answer: the other origin is never asked, so it never sees
   expect(other.requests).toHaveLength(0);
 });
 
-test('a node behind a TLS name of another is tls, not an answer', async () => {
+test('a failed handshake is classified as tls', async () => {
   // Plain HTTP where TLS is expected: the handshake fails.
   await using server = await httpServer((_request, response) => response.end('{}'));
   expect(classOf(await ask(server.url.replace('http:', 'https:')))).toBe('tls');
@@ -121,7 +121,7 @@ test('no proxy of the environment is used', async () => {
   expect(proxy.requests).toHaveLength(0);
 });
 
-test('a server that hangs up while many ask does not end the run', async () => {
+test('a server that closes many concurrent connections does not end the run', async () => {
   const server = createServer((socket) => socket.destroy());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();

@@ -4,12 +4,12 @@ import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js'
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
-import { ReachLedger } from '../../packages/aisbf-check/src/probe/targets/reach.js';
+import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { fullServer } from './support/full-server.js';
 
-test('a node that cannot be connected to is dialled a few times, and all others are told what came of it', async () => {
+test('an unreachable node gets a few connection attempts, and its other probes get the same outcome', async () => {
   await using full = await fullServer();
   const requests = Array.from({ length: 100 }, (_, index) => get(node(`n${(index % 3) + 1}`), `/thing/${index}`));
   const url = `http://127.0.0.1:${full.port}`;
@@ -22,7 +22,7 @@ test('a node that cannot be connected to is dialled a few times, and all others 
   expect(events.at(-1)).toMatchObject({ spent: { requests: dialled.length } });
 });
 
-test('a store that cannot be connected to is not dialled by every question', async () => {
+test('an unreachable store does not get a connection attempt for every probe', async () => {
   await using full = await fullServer();
   const requests: ProbeRequest[] = Array.from({ length: 20 }, (_, nth) => sqlRequest({ title: 'it', sql: 'SELECT 1', nth }));
   const cluster = clusterOf([], {
@@ -40,18 +40,18 @@ test('a store that cannot be connected to is not dialled by every question', asy
 const missed = (kind: 'connect-timeout' | 'headers-timeout' | 'refused'): Outcome => ({ kind: 'unanswered', class: kind, message: kind });
 const answered: Outcome = { kind: 'answered', answer: { kind: 'redis' } };
 
-test('a place that once answered is asked on, whatever happens', () => {
-  const reach = new ReachLedger(3);
-  reach.record('n1', answered);
-  for (let times = 0; times < 9; times++) reach.record('n1', missed('connect-timeout'));
-  expect(reach.knownOutcome('n1')).toBeUndefined();
+test('a target that has responded is still probed after connection time-outs', () => {
+  const health = new TargetHealth(clusterOf([], { limits: { ...LIMITS, perNode: 3 } }));
+  health.recordReachability('n1', answered);
+  for (let times = 0; times < 9; times++) health.recordReachability('n1', missed('connect-timeout'));
+  expect(health.knownFailureOf('n1')).toBeUndefined();
 });
 
-test('refusals never settle it, silence does after a while', () => {
-  const reach = new ReachLedger(3);
-  for (let times = 0; times < 9; times++) reach.record('n1', missed('refused'));
-  for (let times = 0; times < 2; times++) reach.record('n2', missed('headers-timeout'));
-  expect([reach.knownOutcome('n1'), reach.knownOutcome('n2')]).toEqual([undefined, undefined]);
-  reach.record('n2', missed('headers-timeout'));
-  expect(reach.knownOutcome('n2')).toMatchObject({ class: 'headers-timeout' });
+test('a target is given up after several time-outs, but never for refused connections', () => {
+  const health = new TargetHealth(clusterOf([], { limits: { ...LIMITS, perNode: 3 } }));
+  for (let times = 0; times < 9; times++) health.recordReachability('n1', missed('refused'));
+  for (let times = 0; times < 2; times++) health.recordReachability('n2', missed('headers-timeout'));
+  expect([health.knownFailureOf('n1'), health.knownFailureOf('n2')]).toEqual([undefined, undefined]);
+  health.recordReachability('n2', missed('headers-timeout'));
+  expect(health.knownFailureOf('n2')).toMatchObject({ class: 'headers-timeout' });
 });

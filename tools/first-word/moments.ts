@@ -9,7 +9,8 @@ import type { Observation } from '../../packages/aisbf-check/src/model/observati
 import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
 import type { Interim } from '../../packages/aisbf-check/src/probe/interim.js';
-import { SlowRequests, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
+import { safeToPauseAfterMs, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
+import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** What a run knew in a quiet moment. Valid until the next one is taken. */
@@ -34,7 +35,7 @@ const EVERY_MS = 500;
 function* quietAfter(
   observations: readonly Observation[],
   count: number,
-  slowRequests: SlowRequests,
+  health: TargetHealth,
 ): Generator<Omit<Moment, 'record' | 'verdicts'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
   if (last === undefined || next === undefined || last.round === 0) return;
@@ -42,7 +43,7 @@ function* quietAfter(
   const wentOnMs = Math.min(...later.map(beginOf));
   if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return yield { atMs: wentOnMs, isIdle: true };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
-  const slowAtMs = ({ question, atMs }: Observation): number => atMs + slowRequests.slowAfterMs(question);
+  const slowAtMs = ({ question, atMs }: Observation): number => atMs + safeToPauseAfterMs(question, health);
   for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += EVERY_MS) {
     const sent = sentBy(atMs);
     const waiting = waitingOf(
@@ -88,11 +89,11 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
         throw error;
       })
       .filter(({ key }) => !recorded.has(key));
-  const slowRequests = new SlowRequests();
+  const health = new TargetHealth(ctx.cluster);
   for (const [index, observation] of record.observations.entries()) {
     arrived.set(observation.question.key, observation);
-    if (isSingle(observation)) slowRequests.ended(observation.question, observation.durationMs);
-    const quiet = [...quietAfter(record.observations, index + 1, slowRequests)];
+    if (isSingle(observation)) health.recordDuration(observation.question, observation.durationMs);
+    const quiet = [...quietAfter(record.observations, index + 1, health)];
     if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSent(request));

@@ -14,9 +14,9 @@ import { allAt, badEvidence, clusterOf, runAgainst } from './run-against.js';
 import { renderTable } from './table.js';
 import { type BadTarget, badTargets } from './targets.js';
 
-/** Enough for any answer that comes at all, on a busy machine too. */
+/** This is enough for any response that ever arrives, even on a busy machine. */
 const PATIENT_MS = 5_000;
-/** For a place that never comes to an end: every request to it costs this. */
+/** Every request to a target that never finishes its response costs this time. */
 const HURRIED_MS = 600;
 const BUSY: readonly string[] = ['connect-timeout', 'headers-timeout', 'body-timeout'];
 
@@ -40,7 +40,7 @@ function keep(check: string, target: string, status: ResultStatus): void {
   results.set(check, row.set(target, [...(row.get(target) ?? []), status]));
 }
 
-/** What must hold of every run against a bad place. */
+/** Asserts what must hold for every run against a misbehaving target. */
 function demand(view: RunView, target: BadTarget, chatsOnly: boolean): void {
   const { ended } = view.record;
   expect(ended?.problems ?? []).toEqual([]);
@@ -52,7 +52,7 @@ function demand(view: RunView, target: BadTarget, chatsOnly: boolean): void {
   expect(passes).toEqual([]);
   if (!chatsOnly) for (const { cell } of met) keep(cell.cell.check, target.name, cell.verdict.status);
 
-  // HEAD is answered without the body that is bad.
+  // A response to HEAD lacks the malformed body.
   const asked = view.record.observations.filter(
     ({ question }) => question.kind === 'http' && question.method !== 'HEAD' && (!chatsOnly || question.method === 'POST'),
   );
@@ -60,11 +60,11 @@ function demand(view: RunView, target: BadTarget, chatsOnly: boolean): void {
     asked.flatMap(({ outcome }) => (outcome.kind === 'withheld' ? [] : [outcome.kind === 'answered' ? 'answered' : outcome.class])),
   );
   expect(target.met.some((name) => classes.has(name))).toBe(true);
-  // A machine that is too busy may make a timeout of anything.
+  // On a busy machine any request may time out.
   expect([...target.met, ...BUSY]).toEqual(expect.arrayContaining([...classes]));
   const reasons = met.map(({ cell }) => cell.verdict.reason).join('\n');
   if (!chatsOnly) expect(reasons).toMatch(target.says);
-  // Nothing of it is kept beyond what a record may hold.
+  // The record keeps no more of the body than its limit allows.
   for (const { outcome } of asked) {
     if (outcome.kind === 'answered' && outcome.answer.kind === 'http') expect(outcome.answer.body.length).toBeLessThanOrEqual(64 * 1024);
   }
@@ -79,20 +79,20 @@ describe.each(badTargets)('$name', (target) => {
   });
 });
 
-// Of the others all or nothing is bad.
+// The other targets cannot misbehave for chats alone.
 const partly = badTargets.filter(({ whole }) => whole !== true);
 const SAMPLE = 4;
 const seed = scenarioSeed();
 const cases = drawn(partly, SAMPLE, seed);
 
 describe(`from chats alone (${sampleText(cases.length, partly.length, seed)})`, () => {
-  test.each(cases)('$name is no pass either', async (target) => {
+  test.each(cases)('$name does not pass', async (target) => {
     await using place = await target.open(cluster.nodes[0]?.url);
     demand(await runAgainst(allAt(cluster, place, undefined, target.endless === true ? 2 * HURRIED_MS : PATIENT_MS)), target, true);
   });
 });
 
-test('the table of check and target is that of docs/internals/bad-targets.md', async () => {
+test('the results by check and target match docs/internals/bad-targets.md', async () => {
   // `demand` holds for every check. The page pins the results of those that it lists, so that a new check need not touch it.
   const stored = await readFile(new URL('../../../docs/internals/bad-targets.md', import.meta.url), 'utf8');
   const listed = allChecks.map(({ id }) => id).filter((id) => stored.includes(`| \`${id}\` |`));

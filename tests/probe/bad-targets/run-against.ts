@@ -12,18 +12,18 @@ import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import type { BadPlace } from './servers.js';
 
-/** Short, so that a place that never answers is met soon; long enough for one that does. */
+/** These limits are short enough to give up soon on a target that hangs, and long enough for one that responds. */
 const SHORT: Partial<Limits> = {
   connectTimeoutMs: 2_000,
   headersTimeoutMs: 5_000,
   bodyTimeoutMs: 5_000,
   maxBodyBytes: 64 * 1024,
   perNode: 8,
-  // A place that is bad all the time shows it at once.
+  // A target that always misbehaves needs no observation period.
   observeMs: 0,
 };
 
-/** The cluster of a lab, as its file has it, with something to agree on. */
+/** Loads the cluster file of a lab, and adds a value that all nodes must agree on. */
 export async function clusterOf(lab: Lab): Promise<Cluster> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-bad-'));
   try {
@@ -44,14 +44,14 @@ export async function clusterOf(lab: Lab): Promise<Cluster> {
     const [first] = cluster.identities;
     const rateLimit = { requests: 3, windowSeconds: 60, counted: 'node' as const };
     const limited = first === undefined ? {} : { rateLimit: { ...rateLimit, identity: { ...first, id: 'limited' } } };
-    // The contract is known: what it is made of must not hang on the bad answers.
+    // The contract is given, so that it does not depend on the bad responses.
     return { ...cluster, contract: 'aisbf-0.99', release: '0.99.87', consistency: [item], ...limited };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** The same with every node, the balancer and the neighbours at that address. */
+/** Returns the cluster with every node, the balancer and the neighbours at one address. */
 export function allAt(cluster: Cluster, place: BadPlace, ca: string | undefined, requestTimeoutMs: number): Cluster {
   const at = { url: place.url, ...(ca === undefined ? {} : { tls: { ca } }) };
   return {
@@ -65,7 +65,7 @@ export function allAt(cluster: Cluster, place: BadPlace, ca: string | undefined,
   };
 }
 
-/** What the checks say of the responses. Doubt about a busy machine is left out: the table must not depend on its speed. */
+/** Returns the checks' results. Doubts about a busy machine are left out, so that the table does not depend on its speed. */
 export async function runAgainst(cluster: Cluster): Promise<RunView> {
   const { record } = (await runChecks({ cluster })).view;
   if (record.ended === undefined) throw new Error('The run has no end. Please report this.');
@@ -73,7 +73,7 @@ export async function runAgainst(cluster: Cluster): Promise<RunView> {
   return judgeRecord({ ...record, ended }, allChecks, contractOf);
 }
 
-/** The requests among a test case's evidence that the bad place answered. */
+/** Returns the requests in a test case's evidence that went to the misbehaving target. */
 export function badEvidence(view: RunView, { verdict }: JudgedCase, chatsOnly: boolean): readonly (HttpRequest | TlsRequest)[] {
   return verdict.evidence.flatMap((key): readonly (HttpRequest | TlsRequest)[] => {
     const request = view.seen.get(key)?.question;

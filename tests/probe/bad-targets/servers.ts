@@ -5,14 +5,14 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { certificateFor } from '../../support/certificates.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 
-/** An address that answers badly, as long as it is held. */
+/** A server that misbehaves until it is disposed. */
 export interface BadPlace extends AsyncDisposable {
   readonly url: string;
-  /** Certificate that a client is to trust. */
+  /** The certificate that a client must trust. */
   readonly ca?: string;
 }
 
-/** What a client said first, up to the end of its headers. */
+/** Reads a client's request up to the end of its headers. */
 export interface Request {
   readonly method: string;
   readonly path: string;
@@ -30,7 +30,7 @@ async function listening(server: Server, scheme: string, sockets: ReadonlySet<So
     url: `${scheme}://127.0.0.1:${portOf(server.address())}`,
     async [Symbol.asyncDispose]() {
       const closed = once(server, 'close');
-      // A connection that was under way is taken all the same, and would keep the server open.
+      // A connection that was being established is still accepted, and would keep the server open.
       server.on('connection', (socket: Socket) => socket.destroy());
       server.close();
       for (const socket of sockets) socket.destroy();
@@ -48,7 +48,7 @@ function keeping(server: Server): ReadonlySet<Socket> {
   return sockets;
 }
 
-/** Hands a request on to a node that is in order, on a connection that ends with it. */
+/** Forwards a request to a healthy node, on a connection that closes afterwards. */
 function handOn(socket: Socket, head: Buffer, good: string): void {
   const { hostname, port } = new URL(good);
   const onward = connect(Number(port), hostname, () => {
@@ -60,10 +60,10 @@ function handOn(socket: Socket, head: Buffer, good: string): void {
   socket.on('close', () => onward.destroy());
 }
 
-/** Answers on the bare connection. With `good`, only chats are answered so, and all else as that node answers. */
+/** Responds on the raw socket. With `good`, only chats get that response, and other requests go to that healthy node. */
 export async function rawPlace(answer: (socket: Socket, request: Request) => void, good?: string): Promise<BadPlace> {
   const server = createServer((socket) => {
-    // How the other side takes it is what is looked at.
+    // The tests look only at how the client reacts.
     socket.on('error', () => socket.destroy());
     socket.once('data', (head) => {
       const [method = '', path = ''] = head.toString('latin1').split(' ', 2);
@@ -74,7 +74,7 @@ export async function rawPlace(answer: (socket: Socket, request: Request) => voi
   return listening(server, 'http', keeping(server));
 }
 
-/** An answer as it stands, then the end. */
+/** Sends fixed bytes and closes the connection. */
 export const saying =
   (head: string, body: string | Buffer = '') =>
   (socket: Socket) => {
@@ -82,7 +82,7 @@ export const saying =
     socket.end(body);
   };
 
-/** A node that would answer well, behind a certificate for that name, made so many days ago and good for 30. */
+/** Starts a healthy node behind a certificate for that name, which was issued so many days ago and is valid for 30. */
 export async function tlsPlace(name: string, ageDays: number): Promise<BadPlace> {
   const pems = certificateFor(name, ageDays);
   const server = createHttpsServer(pems, (_request, response) =>
@@ -102,5 +102,5 @@ export async function http2Place(): Promise<BadPlace> {
   return { ...place, ca: pems.cert };
 }
 
-/** An address where nobody listens. */
+/** Returns an address on which nothing listens. */
 export const closedPlace = async (): Promise<BadPlace> => ({ url: CLOSED_URL, [Symbol.asyncDispose]: async () => undefined });

@@ -2,7 +2,7 @@ import type { ResultStatus } from '../../../packages/aisbf-check/src/model/test-
 import { mergeStatuses } from '../../../packages/aisbf-check/src/report/check-summary.js';
 import { badTargets } from './targets.js';
 
-/** By check, then by target: the results of the cells judged on its answers. */
+/** The results of the test cases, by check and then by target. */
 export type Results = ReadonlyMap<string, ReadonlyMap<string, readonly ResultStatus[]>>;
 
 const MARK: Readonly<Record<ResultStatus, string>> = {

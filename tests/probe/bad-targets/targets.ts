@@ -3,21 +3,21 @@ import { type BadPlace, closedPlace, http2Place, rawPlace, saying, tlsPlace } fr
 
 export interface BadTarget {
   readonly name: string;
-  /** What an observation of it must be called: the class of an unanswered request, or `answered`. */
+  /** The expected outcome: the error class of a request without a response, or `answered`. */
   readonly met: readonly string[];
-  /** What the reasons of the cells judged on it must say somewhere. */
+  /** Text that the reason of some test case must contain. */
   readonly says: RegExp;
-  /** @param good a node in order: then only chats are answered badly */
+  /** @param good a healthy node; if it is given, only chats get the bad response */
   readonly open: (good?: string) => Promise<BadPlace>;
-  /** True where all or nothing is bad: there is no connection to hand on. */
+  /** True if the target cannot misbehave for chats alone, because there is no connection to forward. */
   readonly whole?: true;
-  /** True where an answer never comes to its end, nor grows too large soon. */
+  /** True if the response never ends and does not grow too large quickly. */
   readonly endless?: true;
 }
 
 const JSON_TYPE = 'content-type: application/json';
 
-/** Everything that any contract looks for, and each of the wrong type. */
+/** This body has every field that any contract reads, each with the wrong type. */
 const WRONG_TYPES = JSON.stringify({
   status: 5,
   version: {},
@@ -33,7 +33,7 @@ const WRONG_TYPES = JSON.stringify({
   detail: 4,
 });
 
-/** What a node in order could say, but as a picture. */
+/** This is the body of a healthy node, to be served as an image. */
 const RIGHT = JSON.stringify({
   status: 'ok',
   version: '0.99.87',
@@ -45,7 +45,7 @@ const RIGHT = JSON.stringify({
 
 const garbage = /is no |is not a (valid chunk|stream)|did not get an HTTP|instead of 200|garbage|not a completion|understood|unexpected/i;
 
-/** The twenty, in the order of the table. */
+/** The 20 misbehaving targets, in the order of the table. */
 export const badTargets: readonly BadTarget[] = [
   {
     name: 'empty body',

@@ -32,7 +32,7 @@ async function someEvents(): Promise<readonly RunEvent[]> {
   return eventsOf(cluster, [checkSending('one', [get(node('n1'), '/a'), get(node('n1'), '/b')])]);
 }
 
-test('what was written is read back', async () => {
+test('a record is read back as it was written', async () => {
   const events = await someEvents();
   const record = await readRecord(written(events));
   expect(record.started.cluster).toMatchObject({ name: 'test', nodes: [{ id: 'n1' }] });
@@ -43,7 +43,7 @@ test('what was written is read back', async () => {
   expect(record.ended?.spent.requests).toBe(2);
 });
 
-test('secrets come back by name, without a value', async () => {
+test('secrets are read back by name, without their values', async () => {
   const { cluster } = (await readRecord(written(await someEvents()))).started;
   expect([cluster.identities[0]?.token, cluster.redis?.url].map(String)).toEqual(['OPS_TOKEN', 'REDIS_URL'].map((name) => `\${${name}}`));
   expect(cluster.identities[0]?.token.reveal()).toBe('');
@@ -57,7 +57,7 @@ test('only the owner can read a record', async () => {
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-test('a torn last line is left out', async () => {
+test('a truncated last line is ignored', async () => {
   const path = written(await someEvents());
   truncateSync(path, statSync(path).size - 20);
   const record = await readRecord(path);
@@ -101,13 +101,13 @@ test('a broken line in the middle is refused with its number', async () => {
   await expect(readRecord(path)).rejects.toThrow(/line 3: /);
 });
 
-test('a folder that cannot be written is told in a sentence', () => {
+test('an unwritable folder gives a clear error', () => {
   const file = join(folder, 'a-file');
   writeFileSync(file, '');
   expect(() => new RecordWriter(join(file, 'run.ndjson'))).toThrow(/Failed to start the run record .* Please/);
 });
 
-test('no token is in a record, however a node gives it back', async () => {
+test('a record holds no token, however a node echoes it', async () => {
   await using server = await httpServer((request, response) => {
     const told = request.headers.authorization ?? '';
     const token = told.replace('Bearer ', '');

@@ -29,7 +29,7 @@ test('a spec that fails for one of its identities names that identity', async ()
   expect(findings).toMatchObject([{ title: 'Spec "a" fails as alice', suspects: ['alice'] }]);
 });
 
-test('an answer that follows the provider names it, with the node as a rival', async () => {
+test('a failure that correlates with the provider names it, with the node as an alternative', async () => {
   const respond = ({ node, method }: Received) =>
     method === 'GET' ? { status: 403 } : completion({ content: node }, { id: 'ollama-1', model: node === 'n3' ? 'beta/m' : 'alpha/m' });
   const spec = '- { name: a, as: ops, chat: { model: "rotation:r", prompt: hi }, expect: { content: { oneOf: [n1, n2] } } }';

@@ -20,7 +20,7 @@ function withPasswords(text: string): string {
   return Object.entries(PASSWORDS).reduce((all, [name, value]) => all.replaceAll(name, value), text);
 }
 
-/** Makes anew the accounts that the page describes, by its own statements; only the name of the database and the passwords are put in. */
+/** Recreates the accounts with the page's own statements. Only the database name and the passwords are filled in. */
 export async function makeAccounts(lab: Lab): Promise<void> {
   const { schema } = lab.spec.environments.production;
   await lab.mysql.script("DROP USER IF EXISTS 'check_reader'@'%', 'check_writer'@'%'");

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-/** Listens with the shortest queue, then stops being scheduled: nothing is accepted any more. */
+/** This script listens with the shortest backlog and then blocks, so it accepts no connection. */
 const LISTENER = `
   const server = require('node:net').createServer();
   server.listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => {
@@ -15,12 +15,12 @@ const NOT_CONNECTED_AFTER_MS = 300;
 async function isConnected(socket: Socket): Promise<boolean> {
   return new Promise((resolve) => {
     socket.once('connect', () => resolve(true));
-    // Where this process stood still for as long, what came meanwhile is told after the timer.
+    // If this process stalled for as long, pending events arrive only after the timer.
     setTimeout(() => setImmediate(() => setImmediate(() => resolve(false))), NOT_CONNECTED_AFTER_MS);
   });
 }
 
-/** An address of this machine that answers no SYN any more: its queue of connections is full. */
+/** Returns a local address that answers no SYN, because its backlog is full. */
 export async function fullServer(): Promise<{ readonly port: number } & AsyncDisposable> {
   const child = spawn(process.execPath, ['-e', LISTENER], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line]: unknown[] = await once(child.stdout, 'data');

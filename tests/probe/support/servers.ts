@@ -35,17 +35,17 @@ export async function httpServer(listener: RequestListener): Promise<TestServer>
   };
 }
 
-/** Every connection is handed over at its first bytes, for answers that no HTTP server would give. */
+/** Starts a server that hands over each socket at its first bytes, for responses that no HTTP server would give. */
 export const rawServer = (onRequest: (socket: Socket) => void): Promise<TestServer> =>
   tcpServer((socket) => socket.once('data', () => onRequest(socket)));
 
-/** Every connection is handed over as it is. */
+/** Starts a server that hands over each socket at once. */
 export async function tcpServer(onConnection: (socket: Socket) => void): Promise<TestServer> {
   const sockets = new Set<Socket>();
   const server = createTcpServer((socket) => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
-    // The tests are about how the other side takes it.
+    // The tests look only at how the client reacts.
     socket.on('error', () => socket.destroy());
     onConnection(socket);
   });

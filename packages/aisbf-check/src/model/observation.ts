@@ -187,6 +187,7 @@ export type WithheldBecause =
   | 'need-missing'
   | 'interrupted'
   | 'known-slow'
+  | 'waited-too-long'
   | 'not-asked';
 
 /** The result of a probe: it got a response (`answered`), failed without one (`unanswered`), or was not sent (`withheld`). */

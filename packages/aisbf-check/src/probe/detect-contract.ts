@@ -12,6 +12,7 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js';
 import type { ContractDecided } from '../record/events.js';
 
+/** A contract describes how a kind and release of AISBF node behaves. This is the one that a run tests against, with the reason. */
 export interface Decided {
   readonly contract: Contract;
   readonly why: string;
@@ -26,7 +27,7 @@ function get(node: string, path: string, bearer: Bearer): HttpRequest {
   return { kind: 'http', key: requestKey(parts), effect: 'read', factors: factorsOf(to, bearer), ...parts, ...health };
 }
 
-/** The contract that the cluster file names, where it leaves nothing open but how the nodes answer to `/health`. */
+/** Returns the contract if the cluster file fixes it completely. Only the behaviour of `/health` is then left to detect. */
 export function declaredContract(cluster: Cluster): Decided | undefined {
   const { contract, release } = cluster;
   if (contract === 'auto' || (contract === 'aisbf-0.99' && release === undefined)) return undefined;
@@ -36,13 +37,13 @@ export function declaredContract(cluster: Cluster): Decided | undefined {
   };
 }
 
-/** Whether a check holds nodes to whom they let in. */
+/** Returns true if a check tests which tokens the nodes accept. */
 export const judgesTokens = ({ layer }: Pick<Check, 'layer'>): boolean => layer === 'auth';
 
 const tokensOf = (cluster: Cluster): readonly Bearer[] =>
   cluster.identities.filter((identity) => identity.kind === 'global').map(({ id }) => ({ kind: 'identity', id }));
 
-/** What nodes are asked to find out which contract they keep: ordinary reads, which checks share. */
+/** Returns the requests that detect the contract. They are ordinary reads, so checks reuse their responses. */
 export function contractRequests(cluster: Cluster): readonly HttpRequest[] {
   return cluster.nodes
     .filter((node) => node.drain === undefined)
@@ -57,20 +58,20 @@ function sightingOf(node: string, cluster: Cluster, seen: Responses): Sighting {
     const response = httpResponseOf(seen.get(get(node, path, bearer).key));
     return response && responseView(response);
   };
-  const asked = seen.get(get(node, '/health', NOBODY).key);
-  const health = asked && readResponse(asked.question, asked.outcome);
-  const open = viewOf('/version', NOBODY);
+  const healthObservation = seen.get(get(node, '/health', NOBODY).key);
+  const health = healthObservation && readResponse(healthObservation.question, healthObservation.outcome);
+  const anonymousVersion = viewOf('/version', NOBODY);
   const root = viewOf('/', NOBODY)?.json;
   const version = [...tokensOf(cluster), NOBODY]
     .map((bearer) => versionOf(viewOf('/version', bearer)?.json))
-    .find((told) => told !== undefined);
+    .find((candidate) => candidate !== undefined);
   return {
     node,
     ...omitUndefined({ root, version }),
     ...(health?.status === undefined
       ? {}
       : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway }),
-    ...(open === undefined ? {} : { versionOpen: open.status === 200 }),
+    ...(anonymousVersion === undefined ? {} : { versionOpen: anonymousVersion.status === 200 }),
   };
 }
 
@@ -82,8 +83,8 @@ function versionOf(json: unknown): string | undefined {
 const variantOf = ({ openHealth }: Decision): Variant => (openHealth === undefined ? {} : { openHealth });
 
 /**
- * The contract by what the nodes answered; a declared contract keeps its name and learns its release. A sidecar or an ingress may answer `/health`
- * by itself whatever the file says, and then it tells nothing of a token.
+ * Detects the contract from the nodes' responses. A declared contract is kept, and only its release is detected. Whatever the file says, a
+ * sidecar or an ingress may serve `/health` itself, and then that endpoint shows nothing about a token.
  */
 export function seenContract(cluster: Cluster, seen: Responses): Decided {
   const nodes = cluster.nodes.filter((node) => node.drain === undefined);

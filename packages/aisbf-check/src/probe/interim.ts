@@ -2,28 +2,28 @@ import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 
-/** How slow components keep a run waiting: `long` for each request under way, or `flowing`, if some were only just sent. */
+/** Describes the requests in flight: `long` if all have waited for a while, `flowing` if some were only just sent. */
 export type Waiting = 'long' | 'flowing';
 
-/** What a run knows at a quiet moment: no probe is under way, or only those that pause or are slow. */
+/** A snapshot of a running run. It is taken only when no probe is in flight whose timing a short pause of this process would distort. */
 export interface Interim {
-  /** As it would be if the run were interrupted now. */
+  /** The record as it would be if the run were interrupted now. */
   readonly record: RunRecord;
-  /** Of the test cases that have ended. */
+  /** The results of the test cases that have ended. */
   readonly verdicts: ReadonlyMap<CaseId, TestResult>;
-  /** No probe is under way at all. */
+  /** True if no probe is pending at all. */
   readonly isIdle: boolean;
-  /** Undefined: no request waits for the cluster. */
+  /** Undefined if no request is waiting for the cluster. */
   readonly waiting?: Waiting | undefined;
 }
 
-/** Somebody who looks at a run before its end. */
+/** Inspects snapshots of a run before it ends, for example to report findings early. */
 export interface InterimReader {
   /**
-   * Whether a look is worth its time, so many milliseconds into the run.
-   * @param isIdle no probe is under way at all
+   * Returns true if a snapshot is worth its cost, `atMs` into the run.
+   * @param isIdle true if no probe is pending at all
    */
   isDue(results: Interim['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
-  /** @returns why the run is to end here; undefined: it goes on */
+  /** Returns a reason to end the run now, or undefined to continue. */
   read(interim: Interim): string | undefined;
 }

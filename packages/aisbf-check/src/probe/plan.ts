@@ -11,19 +11,20 @@ import { spreadIdentities } from './scheduler/spread-identities.js';
 import { placesOf, type ShardOf } from './shard.js';
 import { wordsOf } from './transports/error-codes.js';
 
-/** So many requests are repeated at most in a run, to tell which of several explanations is right. */
+/** A run repeats at most this many requests to decide between competing explanations. */
 export const MAX_REPEATED = 48;
 
-/** Test case fields and the values that are wanted; a test case that lacks a named field is not selected. */
+/** Maps fields of a test case to the wanted values. A test case that lacks a listed field is not selected. */
 export type Selection = Readonly<Record<string, readonly string[]>>;
 
+/** The test cases of a run (`cells`), and the most that they can send. */
 export interface Plan {
   readonly cells: readonly PlannedCase[];
   readonly notApplicable: Planned['notApplicable'];
   readonly worstCase: Cost;
-  /** Of each test case, in their order. */
+  /** The worst-case cost of each test case, in the order of `cells`. */
   readonly costs: readonly Cost[];
-  /** Of a shard: which test cases of the whole run it has. */
+  /** Set for a shard: which test cases of the whole run it has. */
   readonly share?: Planned['share'];
   /** See {@link Planned}. */
   readonly completionsForAll?: number;
@@ -35,7 +36,7 @@ const fieldOf = (testCase: TestCase, name: string): string | undefined => {
   return fields[name];
 };
 
-/** Whether a selection wants that test case. Its keys are `spec` and the fields of {@link TestCase}. */
+/** Returns true if the selection includes the test case. Its keys are `spec` and the fields of {@link TestCase}. */
 export function selects(selection: Selection | undefined, testCase: TestCase): boolean {
   return Object.entries(selection ?? {}).every(([name, wanted]) => {
     const value = fieldOf(testCase, name);
@@ -43,36 +44,39 @@ export function selects(selection: Selection | undefined, testCase: TestCase): b
   });
 }
 
-const deciding = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
+const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
   declaredContract(cluster) === undefined || checks.some(judgesTokens) ? contractRequests(cluster).length : 0;
 
-type Problem = (text: string) => void;
+type ReportProblem = (text: string) => void;
 
-function guarded<T>(check: Check, what: string, problem: Problem, work: () => T, otherwise: T): T {
+/** Calls a check's code. If it throws, the defect is reported and the fallback is returned. */
+function guarded<T>(check: Check, action: string, problem: ReportProblem, work: () => T, fallback: T): T {
   try {
     return work();
   } catch (error) {
-    problem(`Failed to ${what} ${check.id}: ${wordsOf(error)}. Please report this as a defect of that check.`);
-    return otherwise;
+    problem(`Failed to ${action} ${check.id}: ${wordsOf(error)}. Please report this as a defect of that check.`);
+    return fallback;
   }
 }
 
-const whyNot = (check: Check, ctx: CheckContext, problem: Problem): string | undefined =>
+const whyNotApplicable = (check: Check, ctx: CheckContext, problem: ReportProblem): string | undefined =>
   guarded(check, 'tell whether it applies:', problem, () => check.notApplicable(ctx), undefined);
 
-const casesOf = (check: Check, ctx: CheckContext, selection: Selection | undefined, problem: Problem): readonly TestCase[] =>
+const casesOf = (check: Check, ctx: CheckContext, selection: Selection | undefined, problem: ReportProblem): readonly TestCase[] =>
   guarded<readonly TestCase[]>(check, 'plan', problem, () => check.cells(ctx), [{ check: check.id }]).filter((testCase) =>
     selects(selection, testCase),
   );
 
-/** Whether anything would be judged; a plan without its costs. */
+/** Returns true if the selection leaves any test case. This is cheaper than a whole plan. */
 export const leavesCases = (checks: readonly Check[], ctx: CheckContext, selection: Selection | undefined): boolean =>
-  checks.some((check) => whyNot(check, ctx, () => undefined) === undefined && casesOf(check, ctx, selection, () => undefined).length > 0);
+  checks.some(
+    (check) => whyNotApplicable(check, ctx, () => undefined) === undefined && casesOf(check, ctx, selection, () => undefined).length > 0,
+  );
 
-/** The most that each test case can send, where several that want the same pay once. */
-function pricesOf(cases: readonly PlannedCase[], ctx: CheckContext, problem: Problem): readonly Cost[] {
+/** Returns the worst-case cost of each test case. A probe that several test cases share is counted once. */
+function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, problem: ReportProblem): readonly Cost[] {
   const free: Cost = { requests: 0, completions: 0 };
-  // Of those that others ask as well.
+  // These checks pay for probes that other checks reuse (`asksAs`).
   const payers = new Set(cases.flatMap(({ check: { asksAs: sendsAs } }) => sendsAs ?? []));
   const planned = new Set(cases.flatMap(({ check, cell }) => (payers.has(check.id) ? [caseId(cell)] : [])));
   const isPaid = ({ asksAs: sendsAs }: Check, testCase: TestCase): boolean =>
@@ -92,46 +96,46 @@ function pricesOf(cases: readonly PlannedCase[], ctx: CheckContext, problem: Pro
   return cases.map((planned) => guarded(planned.check, 'price', problem, () => costOf(planned), free));
 }
 
-/** One machine's part of a plan. */
+/** Returns the part of a plan that one shard runs. */
 function shareOf(
   whole: Pick<Plan, 'cells' | 'costs'>,
   ctx: CheckContext,
   shard: ShardOf,
-  problem: Problem,
+  problem: ReportProblem,
 ): Pick<Plan, 'cells' | 'costs' | 'share'> {
-  const places = placesOf(ctx, whole, shard);
-  const cells = places.flatMap((place) => whole.cells[place] ?? []);
-  return { cells, costs: pricesOf(cells, ctx, problem), share: { places, of: whole.cells.length } };
+  const indexes = placesOf(ctx, whole, shard);
+  const cells = indexes.flatMap((index) => whole.cells[index] ?? []);
+  return { cells, costs: worstCaseCosts(cells, ctx, problem), share: { places: indexes, of: whole.cells.length } };
 }
 
 /**
- * What will be judged and what it can cost at most; asks nothing of anybody. A check that throws keeps one test case of its own, so that it
- * is judged (and found to be broken) instead of vanishing.
+ * Lists the test cases of a run and their worst-case cost, without sending anything. A check that throws keeps one test case, so that it is
+ * reported as broken and does not vanish.
  *
- * @param shard the part to plan; left out: everything
+ * @param shard the part to plan; the default is the whole run
  */
 export function planRun(
   checks: readonly Check[],
   ctx: CheckContext,
   selection: Selection | undefined,
-  problem: Problem,
+  problem: ReportProblem,
   shard?: ShardOf,
 ): Plan {
   const cases: PlannedCase[] = [];
   const notApplicable: { check: string; why: string }[] = [];
   for (const check of checks) {
-    const why = whyNot(check, ctx, problem);
+    const why = whyNotApplicable(check, ctx, problem);
     if (why !== undefined) notApplicable.push({ check: check.id, why });
     else for (const cell of casesOf(check, ctx, selection, problem)) cases.push({ check, cell });
   }
   const spread = spreadIdentities(cases, ctx.cluster);
   const wanted = spread?.cells ?? cases;
-  const whole = { cells: wanted, costs: pricesOf(wanted, ctx, problem) };
-  const own = shard === undefined ? whole : shareOf(whole, ctx, shard, problem);
+  const whole = { cells: wanted, costs: worstCaseCosts(wanted, ctx, problem) };
+  const part = shard === undefined ? whole : shareOf(whole, ctx, shard, problem);
   const worstCase = {
-    // Finding out the contract is asked for before anything is planned.
-    requests: deciding(ctx, checks) + own.costs.reduce((sum, cost) => sum + cost.requests, 0),
-    completions: own.costs.reduce((sum, cost) => sum + cost.completions, 0),
+    // The requests that detect the contract belong to no test case.
+    requests: countDetectionRequests(ctx, checks) + part.costs.reduce((sum, cost) => sum + cost.requests, 0),
+    completions: part.costs.reduce((sum, cost) => sum + cost.completions, 0),
   };
-  return { ...own, notApplicable, worstCase, ...(spread === undefined ? {} : pick(spread, ['completionsForAll'])) };
+  return { ...part, notApplicable, worstCase, ...(spread === undefined ? {} : pick(spread, ['completionsForAll'])) };
 }

@@ -21,56 +21,57 @@ import { planRun, type Selection } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
-import { type Onlooker, sendAll } from './scheduler/scheduler.js';
+import { type Inspector, sendAll } from './scheduler/scheduler.js';
 import { runBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import type { FailedCall } from './targets/provider-guard.js';
-import { type OnWaiting, watchSilences } from './targets/watch-waiting.js';
+import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { wordsOf } from './transports/error-codes.js';
 
 export interface RunOptions {
-  /** Unique prompts and row names are derived from it; left out: made up. */
+  /** Unique prompts and row names are derived from it. The default is random. */
   readonly seed?: string;
-  /** The place that it is probed from. */
+  /** The name of the location that the probes are sent from. */
   readonly vantage?: string;
-  /** Name of the record whose failed test cases are repeated. */
+  /** The name of the record whose failed test cases are repeated. */
   readonly replayOf?: string;
-  /** The part of the run to make; left out: all of it. */
+  /** The part of the run to make. The default is the whole run. */
   readonly shard?: ShardOf;
-  /** Ends the run early: what is under way is ended, what was put into a store is taken out again. */
+  /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
   readonly signal?: AbortSignal;
-  /** Left out: by the cluster file, or by asking the nodes. */
+  /** By default the contract comes from the cluster file, or is detected from the nodes. */
   readonly contract?: Contract;
   /** Narrows the run to test cases with these fields. */
   readonly selection?: Selection;
-  /** Secrets besides those of the cluster file, to be kept out of the record as well. */
+  /** Secrets to redact in addition to those of the cluster file. */
   readonly secretsExtra?: readonly Secret[];
-  /** Told of the result of each test case as soon as there is one. */
+  /** Called as soon as a test case has a result. */
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
-  /** Looks at the run in its quiet moments, and may end it. */
+  /** Inspects the run before it ends, and may end it. */
   readonly interim?: InterimReader | undefined;
   readonly onWaiting?: OnWaiting | undefined;
-  /** Told when test data is written, removed, or left behind. */
+  readonly onPending?: OnPending | undefined;
+  /** Called when test data is written, removed, or left behind. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
   /** Calls that failed in an earlier run. Their providers get no further call from those nodes, unless `harm` is allowed. */
   readonly failedProviders?: readonly FailedCall[] | undefined;
-  /** Asked when all is judged; left out: nothing is repeated. */
+  /** Called when all test cases have a result. Without it nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
-  /** Start of the run, as its record has it; left out: now. */
+  /** The start time to record. The default is the current time. */
   readonly now?: Date;
 }
 
 /**
- * Asks what the checks want to know and tells what came of it, as it happens. Events come in the order run-started, (observations
- * that decide the contract), contract-decided, planned, observed..., run-ended. They hold no secret. Leaving the iteration early
- * interrupts the run and waits until everything is cleaned up.
+ * Sends the probes of the checks to a cluster, and yields the events of the run record as they happen: run-started, the observations that
+ * detect the contract, contract-decided, planned, the other observations, run-ended. Events hold no secret. Leaving the iteration early
+ * interrupts the run and waits for the clean-up.
  */
 export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const channel = new Channel<RunEvent>();
-  const working = drive(cluster, checks, options, signal, (event) => channel.push(event)).then(
+  const working = executeRun(cluster, checks, options, signal, (event) => channel.push(event)).then(
     () => channel.close(),
     (error: unknown) => channel.fail(error),
   );
@@ -82,7 +83,7 @@ export async function* run(cluster: Cluster, checks: readonly Check[], options: 
   }
 }
 
-async function drive(
+async function executeRun(
   cluster: Cluster,
   checks: readonly Check[],
   options: RunOptions,
@@ -91,9 +92,9 @@ async function drive(
 ): Promise<void> {
   const { selection, vantage, replayOf, shard, now: begin = new Date() } = options;
   const tool = packageInfo().version;
-  const given = options.seed ?? randomBytes(8).toString('hex');
-  // Another part of the run, or the same from another place, must not meet the prompts and rows of this one.
-  const seed = [given, ...(vantage === undefined ? [] : [vantage]), ...(shard === undefined ? [] : [shard.index])].join('-');
+  const baseSeed = options.seed ?? randomBytes(8).toString('hex');
+  // Other shards and vantage points must not share prompts and rows with this run.
+  const seed = [baseSeed, ...(vantage === undefined ? [] : [vantage]), ...(shard === undefined ? [] : [shard.index])].join('-');
   const ownChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const listed = checks.map(({ id, version }) => ({ id, version }));
   const started = {
@@ -104,7 +105,7 @@ async function drive(
     checks: listed,
     ...(selection ? { selection } : {}),
     ...omitUndefined({ vantage, replayOf }),
-    ...(shard === undefined ? {} : { shard: { ...shard, run: given } }),
+    ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
   const session = new Session(cluster, signal, emit, `aisbf-check/${tool}`, options.secretsExtra ?? [], ownChecks.size > 0, runStarted);
@@ -114,13 +115,13 @@ async function drive(
   let stopped: string | undefined;
   let observer: ObserverHealth;
   try {
-    using _silences = options.onWaiting && watchSilences((ms) => session.inFlight.waitingFor(ms), options.onWaiting);
-    const decided = await decide(session, options.contract, checks);
+    using _waitingWatch = watchWaiting((ms) => session.inFlight.waitingFor(ms), options);
+    const decided = await chooseContract(session, options.contract, checks);
     const contractDecided = decidedEvent(decided);
     emit(contractDecided);
-    const all: CheckContext = { cluster, contract: decided.contract, seed };
-    session.context = all;
-    const plan = planRun(checks, all, selection, (text) => session.problem(text), shard);
+    const planningContext: CheckContext = { cluster, contract: decided.contract, seed };
+    session.context = planningContext;
+    const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
       type: 'planned',
@@ -132,7 +133,7 @@ async function drive(
     };
     emit(planned);
     const soleCallers = soleCallersIn(planned);
-    const ctx: CheckContext = { ...all, ...omitUndefined({ soleCallers }) };
+    const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
     const judge = function* ({ check, cell }: PlannedCase) {
       const work = judgeCase(check, cell, ctx);
@@ -141,18 +142,18 @@ async function drive(
       options.onJudged?.(cell, result);
     };
     const { chooseRepeats, interim } = options;
-    const before = { started: runStarted, decided: contractDecided, planned };
-    stopped = await sendAll(session, cells, judge, interim && onlookerOf(session, interim, before, results));
+    const firstEvents = { started: runStarted, decided: contractDecided, planned };
+    stopped = await sendAll(session, cells, judge, interim && inspectorOf(session, interim, firstEvents, results));
     if (stopped === undefined && chooseRepeats !== undefined)
-      stopped = await repeatCases(session, cells, ctx, before, (soFar, most) => chooseRepeats(soFar, results, most));
+      stopped = await repeatCases(session, cells, ctx, firstEvents, (soFar, maxRequests) => chooseRepeats(soFar, results, maxRequests));
   } finally {
     observer = session.observer.close();
     await session.close();
   }
-  emit(endOf(session, begin, observer, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopped));
+  emit(endedEvent(session, begin, observer, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopped));
 }
 
-function endOf(session: Session, begin: Date, observer: ObserverHealth, interrupted: string | undefined): RunEnded {
+function endedEvent(session: Session, begin: Date, observer: ObserverHealth, interrupted: string | undefined): RunEnded {
   const { problems } = session;
   const durationMs = session.now();
   return {
@@ -166,36 +167,36 @@ function endOf(session: Session, begin: Date, observer: ObserverHealth, interrup
   };
 }
 
-/** Lets the reader look at the run so far; its failure does not cost the run its report. */
-function onlookerOf(
+/** Gives the reader snapshots of the run. If the reader throws, that is reported as a problem and the run continues. */
+function inspectorOf(
   session: Session,
   reader: InterimReader,
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
   verdicts: Interim['verdicts'],
-): Onlooker {
+): Inspector {
   const read = (isIdle: boolean): string | undefined => {
-    const ended = endOf(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
+    const ended = endedEvent(session, new Date(events.started.at), session.observer.health(), 'it is still under way');
     const record = { ...events, observations: [...session.seen.all()], ended };
     return reader.read({ record, verdicts, isIdle, waiting: session.inFlight.waiting });
   };
   return {
     isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, session.inFlight.waiting),
-    look(isIdle) {
+    inspect(isIdle) {
       try {
         const reason = session.observer.aside(() => read(isIdle));
         if (reason !== undefined) session.endEarly(reason);
         return reason;
       } catch (error) {
-        session.problem(`Failed to tell findings early: ${wordsOf(error)}. Please report this with the run record.`);
+        session.problem(`Failed to report findings early: ${wordsOf(error)}. Please report this with the run record.`);
         return undefined;
       }
     },
   };
 }
 
-async function decide(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<Decided> {
+async function chooseContract(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<Decided> {
   if (given) return { contract: given, why: 'it was given by the caller' };
-  // What is left open is whether `/health` tells who a token belongs to, and only some checks look at that.
+  // A declared contract leaves open only whether `/health` checks tokens, which matters only to checks of authentication.
   const declared = declaredContract(session.cluster);
   if (declared !== undefined && !checks.some(judgesTokens)) return declared;
   await runBatch(session, contractRequests(session.cluster));

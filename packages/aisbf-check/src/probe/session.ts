@@ -14,22 +14,20 @@ import { Redactor } from '../record/redact.js';
 import { redactOutcome } from '../record/redact-outcome.js';
 import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
 import { BudgetLedger } from './scheduler/budget.js';
-import { Capacity } from './scheduler/concurrency-limit.js';
+import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
 import { withheld } from './scheduler/permissions.js';
 import { Backlog } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { Waits } from './scheduler/recording/queue-times.js';
-import { Turns } from './scheduler/turns.js';
+import { WaitBudget } from './scheduler/wait-budget.js';
 import { InFlight } from './targets/in-flight.js';
 import { ObserverWatch } from './targets/local-machine/load-monitor.js';
 import { HarmLedger } from './targets/provider-guard.js';
 import { RateLimits } from './targets/rate-limits.js';
-import { ReachLedger } from './targets/reach.js';
 import { SlowChats } from './targets/slow-chats.js';
-import { SlowPlaces } from './targets/slow-places.js';
-import { Patience } from './targets/target-health.js';
+import { TargetHealth } from './targets/target-health.js';
 import { UserAgents } from './targets/user-agents.js';
 import { HttpProbe } from './transports/http/http-probe.js';
 import { TlsProbe } from './transports/http/tls-probe.js';
@@ -40,7 +38,7 @@ import { RedisProbe } from './transports/stores/redis-probe.js';
 import { secretsOf, Tokens } from './transports/tokens.js';
 import { Trace } from './transports/trace.js';
 
-/** `GET /api/u/{username}/models` as the paths that it stands for. */
+/** Converts a request such as `GET /api/u/{username}/models` to a pattern for its paths. */
 function pathsOf(request: string): RegExp {
   const parts = request.replace(/^GET\s+/, '').split('{username}');
   return new RegExp(`^${parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('[^/]*')}$`);
@@ -52,38 +50,36 @@ function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: 
   return memoize((path: string) => declared.some((paths) => paths.test(path)));
 }
 
-/** A series or a bracket that was ended tells only half of its story, too. */
+/** Returns true if aborting the run may have left this outcome incomplete. */
 const isCutOff = (outcome: Outcome): boolean =>
   outcome.kind === 'answered'
     ? outcome.answer.kind === 'bracket' || outcome.answer.kind === 'convergence'
     : outcome.kind === 'withheld' || outcome.class === 'observer';
 
-/** How a request was sent: at which attempt, under which id, until when. */
+/** Details of how a probe was sent, for the record. */
 export interface SentProbe {
   readonly attempt: number;
   readonly traceparent?: string | undefined;
-  /** When its outcome was known, in milliseconds since the run began; left out: now. */
+  /** When its outcome was known, in milliseconds since the run began. The default is now. */
   readonly doneMs?: number;
   readonly admission?: Admission | undefined;
   readonly sideProbe?: SideProbe | undefined;
 }
 
-/** Everything one run holds on to, from its first request to its last. */
+/** Holds the state of one run: its limits, what it knows about each target, its connections, and the observations so far. */
 export class Session {
   readonly seen = new LiveResponses();
   readonly locks = new Locks();
   readonly harm: HarmLedger;
   readonly budget: BudgetLedger;
-  readonly reach: ReachLedger;
-  readonly patience: Patience;
-  readonly slowPlaces = new SlowPlaces();
+  readonly health: TargetHealth;
+  readonly waitBudget: WaitBudget;
   readonly slowChats = new SlowChats(
     (node, begin) => this.#sendSideProbe(node, begin),
     () => this.now(),
   );
   readonly inFlight: InFlight;
-  readonly capacity: Capacity;
-  readonly turns = new Turns();
+  readonly concurrency: ConcurrencyLimit;
   readonly backlog: Backlog;
   readonly redactor: Redactor;
   readonly listings: ListingReducer;
@@ -94,10 +90,11 @@ export class Session {
   readonly tls: TlsProbe;
   readonly mysql: MysqlProbe;
   readonly redis: RedisProbe;
-  /** Known once the contract was decided; before that no chat is sent. */
+  /** Set once the contract is decided. No chat is sent before that. */
   context: CheckContext | undefined;
+  /** Recorded with each observation. It rises when probes start after all of the previous round have ended. */
   round = 0;
-  /** Ends what is under way. */
+  /** Aborts the requests in flight. */
   readonly signal: AbortSignal;
   /** Keys of requests that an interruption does not abort once they are sent. */
   readonly uninterruptible = new Set<string>();
@@ -105,7 +102,7 @@ export class Session {
   readonly specWrites = new SpecWrites((event) => this.trackTestData(event));
   readonly #leftovers = new Leftovers();
   readonly #unfinished = new Set<Promise<unknown>>();
-  readonly #early = new AbortController();
+  readonly #earlyEnd = new AbortController();
   readonly #problems = new Set<string>();
   readonly #started = performance.now();
   readonly observer = new ObserverWatch(() => this.now());
@@ -120,17 +117,17 @@ export class Session {
     hasOwnChecks: boolean,
     run: RedactedRun,
   ) {
-    const signal = AbortSignal.any([interruption, this.#early.signal]);
-    // Every request that waits for its time listens to it: that is no leak.
+    const signal = AbortSignal.any([interruption, this.#earlyEnd.signal]);
+    // Every sleeping request listens to this signal, so many listeners are no leak.
     setMaxListeners(0, signal);
     this.signal = signal;
     const { limits } = cluster;
     this.harm = new HarmLedger(cluster.allow.includes('harm'));
     this.budget = new BudgetLedger(cluster.budget);
-    this.reach = new ReachLedger(Math.max(3, limits.perNode));
-    this.patience = new Patience(this.reach);
-    this.inFlight = new InFlight(this.patience, () => this.now());
-    this.capacity = new Capacity(limits.perNode, limits.inAll);
+    this.health = new TargetHealth(cluster);
+    this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.observer);
+    this.inFlight = new InFlight(this.health, () => this.now());
+    this.concurrency = new ConcurrencyLimit(limits.perNode, limits.inAll);
     this.backlog = new Backlog(limits.inAll);
     this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
     const isDeclared = declaredPathsIn(cluster);
@@ -145,19 +142,21 @@ export class Session {
   }
 
   async #sendControl(control: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
-    const unpaid = this.budget.take(control);
-    return unpaid === undefined ? (await this.http.send(control, this.trace.next(), { userAgent })).outcome : withheld('budget', unpaid);
+    const shortfall = this.budget.take(control);
+    return shortfall === undefined
+      ? (await this.http.send(control, this.trace.next(), { userAgent })).outcome
+      : withheld('budget', shortfall);
   }
 
   async #sendSideProbe(node: string, begin: () => boolean): Promise<boolean> {
     if (this.context === undefined) return false;
     const { path } = this.context.contract.endpoints.root;
     const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
-    const leave = await this.capacity.enter(node);
+    const releaseSlot = await this.concurrency.acquire(node);
     try {
       return begin() && (await this.#sendControl(request, this.userAgents.of(request))).kind === 'answered';
     } finally {
-      leave();
+      releaseSlot();
     }
   }
 
@@ -166,7 +165,7 @@ export class Session {
     return Math.round(performance.now() - this.#started);
   }
 
-  /** Records what came of a request, redacted, and hands it to whoever reads the run. */
+  /** Redacts and records the outcome of a probe, and emits it to the reader of the run. */
   observe(request: ProbeRequest, raw: Outcome, fromMs: number, sent: SentProbe = { attempt: 1 }): Observation {
     const outcome = redactOutcome(hideSecretCaptures(request, raw, this.redactor), this.redactor);
     const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
@@ -184,10 +183,10 @@ export class Session {
       atMs: fromMs,
       durationMs: doneMs - fromMs,
     };
-    // Asked again and not let through: what it answered before stands.
+    // If the repeat of a probe was skipped, its earlier outcome stands.
     const before = this.seen.get(request.key)?.outcome.kind;
     if (outcome.kind === 'withheld' && before !== undefined && before !== 'withheld') return observation;
-    if (this.#early.signal.aborted && isCutOff(outcome)) return observation;
+    if (this.#earlyEnd.signal.aborted && isCutOff(outcome)) return observation;
     this.observer.record(outcome, attempt);
     const recorded = this.listings.forRecord(observation);
     this.seen.add(recorded ?? observation);
@@ -195,18 +194,12 @@ export class Session {
     return recorded ?? observation;
   }
 
-  /** Names of places that nothing more is to be sent to for now: it is not known whether they respond, or another request would disturb one. */
-  undecidedPlaces(): ReadonlySet<string> {
-    const unknown = [...this.inFlight.overduePlaces()].filter((place) => !this.reach.wasSilent(place));
-    return new Set([...unknown, ...this.inFlight.orderedPlaces()]);
-  }
-
-  /** Ends a run that knows enough. What that cuts off says nothing of the cluster or of this machine, and is not recorded. */
+  /** Ends the run on purpose. Probes that this aborts say nothing about the cluster or this machine, so they are not recorded. */
   endEarly(reason: string): void {
-    this.#early.abort(new Error(reason));
+    this.#earlyEnd.abort(new Error(reason));
   }
 
-  /** Notes that something of ours went wrong; the run goes on. Said once. */
+  /** Reports a failure of this tool, once per text. The run continues. */
   problem(text: string): void {
     this.#problems.add(this.redactor.text(text));
   }

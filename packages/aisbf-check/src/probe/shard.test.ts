@@ -34,7 +34,7 @@ it('however many shards there are, each test case is in one of them, and none is
   }
 });
 
-it('what is compared stays together: the chats of a model, and everything that has no route', () => {
+it('the chats of one model stay in one shard, and so do the test cases without a route', () => {
   for (const of of [2, 5, 20]) {
     const shardsWith = (isWanted: (testCase: TestCase) => boolean): number => shardsOf(of).filter((cases) => cases.some(isWanted)).length;
     for (const { id } of ctx.cluster.routes) expect(shardsWith(({ route, entry }) => route === id && entry !== undefined)).toBe(1);

@@ -5,7 +5,7 @@ import type { TestCase } from '../model/test-case.js';
 import { allStepsOf } from '../specs/permissions.js';
 import { specOf } from '../specs/spec-of.js';
 
-/** Which part of a run: `index` from 1. */
+/** Names one shard of a run that is split across machines. `index` starts at 1. */
 export interface ShardOf {
   readonly index: number;
   readonly of: number;
@@ -25,73 +25,74 @@ const chatsOf = ({ cluster, contract }: CheckContext): ReadonlyMap<string, Chats
     }),
   );
 
-/** What test cases with a route are divided by. */
+/** Returns the routes whose test cases may go to separate shards. */
 const routesIn = oncePer((ctx: CheckContext) => {
   const chats = chatsOf(ctx);
-  // The usage rows of these chats are counted, so that nobody else may send any over the same provider.
+  // A check counts the usage rows of these providers, so no other shard may send chats to them.
   const counted = new Set(countedCases(ctx, '').map(({ route = '' }) => chats.get(route)?.provider));
   return new Map([...chats].filter(([, { provider }]) => !counted.has(provider)));
 });
 
-/** Test cases that one machine must judge: they are compared, or need the same chats. */
+/** Test cases that must run on one machine, because they are compared or share chats. `places` are their indexes in the plan. */
 interface Group {
   readonly provider: string;
   readonly places: number[];
   requests: number;
 }
 
-/** What to divide: test cases, and the most that each can send. */
+/** The test cases to divide, and the most that each can send. */
 interface Divisible {
   readonly cells: readonly { readonly cell: TestCase }[];
   readonly costs: readonly { readonly requests: number }[];
 }
 
 /**
- * The chats of a model are one group, on all nodes and through the balancer: a chat through the balancer is compared with those of all nodes. So is
- * each spec that only reads. Everything else is another, for it compares nodes, or changes something that all others would see. Groups of one provider stand together.
+ * The chats of one model form a group, because a chat through the balancer is compared with those on all nodes. Each read-only spec forms a
+ * group. All other test cases form one more, because they compare nodes or change shared state. Groups of one provider are adjacent.
  */
 function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Group[] {
   const groups = new Map<string, Group>();
   const routes = routesIn(ctx);
-  for (const [place, { cell }] of cells.entries()) {
+  for (const [index, { cell }] of cells.entries()) {
     const chats = cell.entry === undefined ? undefined : routes.get(cell.route ?? '');
     const spec = specOf(ctx.cluster, cell);
     const onlyReads = spec !== undefined && allStepsOf(spec).every(({ effect }) => effect === 'read');
     const name = onlyReads ? `spec ${spec.name}` : (chats?.model ?? '');
     const group = groups.get(name) ?? { provider: chats?.provider ?? '', places: [], requests: 0 };
-    group.places.push(place);
-    group.requests += costs[place]?.requests ?? 0;
+    group.places.push(index);
+    group.requests += costs[index]?.requests ?? 0;
     groups.set(name, group);
   }
   const rankOf = new Map([...new Set([...groups.values()].map(({ provider }) => provider))].map((provider, rank) => [provider, rank]));
   return [...groups.values()].toSorted((a, b) => (rankOf.get(a.provider) ?? 0) - (rankOf.get(b.provider) ?? 0));
 }
 
-/** So many parts at most can be made of a plan. */
+/** Returns the largest number of shards that a plan can be split into. */
 export const mostShards = (ctx: CheckContext, plan: Divisible): number => groupsIn(ctx, plan).length;
 
-/** Cuts a row of groups into parts that send about as much each. None is empty where there are enough groups. */
-function cut(groups: readonly Group[], parts: number): readonly (readonly Group[])[] {
-  const all: Group[][] = [[]];
-  let left = groups.reduce((sum, { requests }) => sum + requests, 0);
-  let own = 0;
-  for (const [at, group] of groups.entries()) {
-    const [part, more] = [all.at(-1) ?? [], parts - all.length];
-    const share = (left + own) / (more + 1);
-    const isFull = own + group.requests / 2 > share || groups.length - at <= more;
-    if (part.length > 0 && more > 0 && isFull) {
-      all.push([group]);
-      own = 0;
-    } else part.push(group);
-    own += group.requests;
-    left -= group.requests;
+/** Splits the groups, in order, into shards that send about equally many requests. No shard is empty if there are enough groups. */
+function splitEvenly(groups: readonly Group[], shardCount: number): readonly (readonly Group[])[] {
+  const shards: Group[][] = [[]];
+  let unassignedRequests = groups.reduce((sum, { requests }) => sum + requests, 0);
+  let shardRequests = 0;
+  for (const [index, group] of groups.entries()) {
+    const shard = shards.at(-1) ?? [];
+    const laterShards = shardCount - shards.length;
+    const fairShare = (unassignedRequests + shardRequests) / (laterShards + 1);
+    const isFull = shardRequests + group.requests / 2 > fairShare || groups.length - index <= laterShards;
+    if (shard.length > 0 && laterShards > 0 && isFull) {
+      shards.push([group]);
+      shardRequests = 0;
+    } else shard.push(group);
+    shardRequests += group.requests;
+    unassignedRequests -= group.requests;
   }
-  return all;
+  return shards;
 }
 
 /**
- * The places of the test cases that are one machine's part, in order: the same for the same plan, on every machine. Few machines send chats over one
- * provider, since none knows of its failures on another.
+ * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Few shards use any one
+ * provider, because a shard cannot see that provider's failures on another.
  */
 export const placesOf = (ctx: CheckContext, plan: Divisible, { index, of }: ShardOf): readonly number[] =>
-  (cut(groupsIn(ctx, plan), of)[index - 1] ?? []).flatMap(({ places }) => places).sort((a, b) => a - b);
+  (splitEvenly(groupsIn(ctx, plan), of)[index - 1] ?? []).flatMap(({ places }) => places).sort((a, b) => a - b);

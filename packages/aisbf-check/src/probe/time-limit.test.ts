@@ -14,7 +14,7 @@ test('a limit aborts with its reason when the time is up', () => {
   expect(String(limit.signal.reason)).toContain('the time-out of 90 s was reached (--timeout)');
 });
 
-test('one that is longer than a timer of Node can wait does not abort at once', () => {
+test("a limit beyond the range of Node's timers does not abort at once", () => {
   const waits = vi.spyOn(globalThis, 'setTimeout');
   using limit = timeLimit(1_000 * HOUR_MS);
   expect(waits.mock.calls[0]?.[1]).toBeLessThan(2 ** 31);

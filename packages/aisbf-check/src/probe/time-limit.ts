@@ -1,15 +1,15 @@
-/** A signal that aborts when a time is up; disposing it stops the clock. */
+/** Holds a signal that aborts when the `--timeout` of a run is reached. Disposing it stops the timer. */
 export interface TimeLimit extends Disposable {
   readonly signal: AbortSignal;
 }
 
-/** The longest that a timer of Node can wait: one that is set for longer fires at once. */
-const MAX_MS = 2 ** 31 - 1;
+/** Node fires a timer at once if it is set for longer than this. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** @param ms undefined: it never aborts */
+/** Starts the timer. Without `ms` the signal never aborts. */
 export function timeLimit(ms: number | undefined): TimeLimit {
   const controller = new AbortController();
   const reason = (): Error => new Error(`the time-out of ${ms === undefined ? 0 : Math.round(ms / 1000)} s was reached (--timeout)`);
-  const timer = ms === undefined ? undefined : setTimeout(() => controller.abort(reason()), Math.min(ms, MAX_MS));
+  const timer = ms === undefined ? undefined : setTimeout(() => controller.abort(reason()), Math.min(ms, MAX_TIMER_MS));
   return { signal: controller.signal, [Symbol.dispose]: () => clearTimeout(timer) };
 }

@@ -13,7 +13,7 @@ export interface UsualCost {
 export function usualCostOfPlan({ cells, costs: bounds, worstCase }: Plan, ctx: CheckContext): UsualCost {
   const count = costCounter();
   const costs = cells.map(({ cell }, index) => count(usualCostOf(cell, ctx) ?? bounds.slice(index, index + 1)));
-  // What the bound has beyond its test cases detects the release, and every run sends that.
+  // The worst case includes the requests that detect the release. They belong to no test case, and every run sends them.
   const detection = worstCase.requests - sumOfCosts(bounds).requests;
   const { requests, completions } = sumOfCosts(costs);
   return {

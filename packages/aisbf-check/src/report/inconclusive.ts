@@ -32,6 +32,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',
+  'waited-too-long': 'Repair what was slow or timed out, and run it again.',
   'known-slow': 'Repair the slow node, or exclude it with nodes[].drain.',
   'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine is less busy, or on another one.',

@@ -20,6 +20,8 @@ export interface Progress {
   finding(finding: Finding): void;
   /** Announces that a request to these components has had no response for `seconds`. */
   waiting(components: readonly string[], seconds: number): void;
+  /** Shows on the moving line what the run is waiting for. */
+  pending(descriptions: readonly string[]): void;
   /** Writes a permanent line. */
   note(text: string): void;
   /** Reports the announced findings that are not among the final ones. This happens if the cluster changed during the run. */
@@ -33,6 +35,11 @@ const CLEAR_LINE_ABOVE = '\u001b[1A\u001b[2K';
 /** Lines that scroll off a terminal cannot be cleared. */
 const MAX_EARLY_LINES = 10;
 const MAX_NAMES = 4;
+
+function listNames(names: readonly string[]): string {
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return `${names.slice(0, MAX_NAMES).join(', ')}${more}`;
+}
 
 function earlyFindingText({ title, severity, evidence: { inside } }: Finding): string {
   const counts = inside.failed === 0 ? '' : `, ${inside.failed} of ${plural(inside.of, 'test')} failed`;
@@ -80,6 +87,12 @@ export function createProgress(out: ProgressStream): Progress {
       earlyLines += 1;
     }
   };
+  let lastTarget = '';
+  let waitingFor: readonly string[] = [];
+  const showStatus = (): void => {
+    const activity = waitingFor.length === 0 ? lastTarget : `waiting for ${listNames(waitingFor)}`;
+    show(`${sent} sent, ${plural(completions, 'completion')} · ${activity}`);
+  };
   const announcedStores = new Set<string>();
   const onObservation = (observation: Observation): void => {
     const store = refusingStoreOf(observation);
@@ -91,7 +104,8 @@ export function createProgress(out: ProgressStream): Progress {
     if (outcome.kind === 'withheld' || out.isTTY !== true) return;
     sent += 1;
     if (request.kind === 'http' && request.chat !== undefined) completions += 1;
-    show(`${sent} sent, ${plural(completions, 'completion')} · ${request.factors.node ?? request.factors.entry ?? request.kind}`);
+    lastTarget = request.factors.node ?? request.factors.entry ?? request.kind;
+    showStatus();
   };
   return {
     note,
@@ -99,9 +113,12 @@ export function createProgress(out: ProgressStream): Progress {
       announcedFindings.push(finding);
       announce(earlyFindingText(finding));
     },
+    pending(descriptions) {
+      waitingFor = descriptions;
+      showStatus();
+    },
     waiting(components, seconds) {
-      const more = components.length > MAX_NAMES ? ` and ${components.length - MAX_NAMES} more` : '';
-      announce(`waiting: a request to ${components.slice(0, MAX_NAMES).join(', ')}${more} has had no response for ${seconds} s`);
+      announce(`waiting: a request to ${listNames(components)} has had no response for ${seconds} s`);
     },
     revise(final) {
       const kept = new Set(final.map(fingerprintOf));

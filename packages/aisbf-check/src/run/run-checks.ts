@@ -100,6 +100,8 @@ export interface RunChecksOptions {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Called once for each component that has not responded to a read for several seconds. This is not yet a finding. */
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
+  /** Called twice a second with what the run has been waiting for since seconds, and once with an empty list when that ends. */
+  readonly onPending?: ((descriptions: readonly string[]) => void) | undefined;
   /** Called before test data is written to the cluster, and when it is removed or left behind. Each event has the statement that removes the data. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
   /** Stops the run at the first certain finding that fails it. A shard ignores this option, because it reports no findings of its own. */
@@ -225,6 +227,7 @@ async function recordRun(
     }),
     onJudged: options.onJudged,
     onWaiting: options.onWaiting,
+    onPending: options.onPending,
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
     interim: early,

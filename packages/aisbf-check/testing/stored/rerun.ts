@@ -12,7 +12,7 @@ import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 import { planRun, type Selection } from '../../src/probe/plan.js';
-import { lowestPhase } from '../../src/probe/scheduler/collect-probes.js';
+import { lowestPhase } from '../../src/probe/scheduler/phase.js';
 import type { RunRecord } from '../../src/record/events.js';
 import type { Edit } from './edits.js';
 import { healthy } from './records.js';

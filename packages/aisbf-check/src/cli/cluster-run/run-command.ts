@@ -97,6 +97,7 @@ async function probeCluster(
       },
       onFinding: progress.finding,
       onWaiting: progress.waiting,
+      onPending: progress.pending,
       first: options.first,
       now: io.now(),
     });

@@ -28,7 +28,10 @@ export function isBlocked(testCase: JudgedCase): boolean {
   if (status !== 'not-evaluated') return false;
   // Without a header that names the upstream, reach cannot be evaluated whatever the cause.
   if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
-  return hasCode(testCase, 'withheld') && dataIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'not-asked');
+  return (
+    hasCode(testCase, 'withheld') &&
+    dataIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'waited-too-long', 'not-asked')
+  );
 }
 
 /** A stream that came at once, where every response is held for longer than such a stream takes elsewhere: it was complete by then. */

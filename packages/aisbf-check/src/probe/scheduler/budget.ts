@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { Spent } from '../../record/events.js';
 import { costOf, tokensReserved, tokensTaken } from '../../record/tokens-of.js';
 
-/** What is counted, of one request or of all so far. */
+/** The cost of one request, or of all requests so far. */
 interface Sums {
   readonly requests: number;
   readonly completions: number;
@@ -19,22 +19,22 @@ const sumsOf = (request: HttpRequest): Sums => ({
   tokens: request.chat ? tokensReserved(request) : 0,
 });
 
-const add = (one: Sums, other: Sums): Sums => ({
-  requests: one.requests + other.requests,
-  completions: one.completions + other.completions,
-  tokens: one.tokens + other.tokens,
+const add = (first: Sums, second: Sums): Sums => ({
+  requests: first.requests + second.requests,
+  completions: first.completions + second.completions,
+  tokens: first.tokens + second.tokens,
 });
 
 /**
- * Counts what is sent to nodes, balancer and neighbours, against what may be. Tokens are reserved before a chat is sent, for the worst
- * it can take, and settled by what its answer tells. Statements on the stores cost nothing here.
+ * Enforces the budget of the cluster file on HTTP requests. A chat reserves its worst-case tokens before it is sent, and its response
+ * settles the real number. Statements on MySQL and Redis are free.
  */
 export class BudgetLedger {
   #sums = NOTHING;
 
   constructor(readonly limit: Budget = {}) {}
 
-  /** Why these cannot all be sent, or undefined. */
+  /** Returns why the budget does not cover all of these requests, or undefined if it does. */
   lacksFor(probeRequests: readonly HttpRequest[]): string | undefined {
     const { requests, completions, tokens } = probeRequests.map(sumsOf).reduce(add, this.#sums);
     const { limit } = this;
@@ -44,7 +44,7 @@ export class BudgetLedger {
     if (limit.completions !== undefined && completions > limit.completions) {
       return `the budget of ${limit.completions} completions is used up (${this.#sums.completions} sent)`;
     }
-    // What costs nothing is let through, also where what was sent before took more than it was thought to.
+    // Requests without tokens pass even if earlier chats used more than they had reserved.
     if (tokens === this.#sums.tokens) return undefined;
     if (limit.tokens !== undefined && tokens > limit.tokens) {
       return `the budget of ${limit.tokens} tokens is not enough (${this.#sums.tokens} taken or reserved)`;
@@ -56,15 +56,15 @@ export class BudgetLedger {
     return undefined;
   }
 
-  /** Reserves one request; undefined when it may be sent, otherwise why not. */
+  /** Charges one request. Returns why it must not be sent, or undefined if it may. */
   take(request: HttpRequest): string | undefined {
-    const lack = this.lacksFor([request]);
-    if (lack !== undefined) return lack;
+    const shortfall = this.lacksFor([request]);
+    if (shortfall !== undefined) return shortfall;
     this.#sums = add(this.#sums, sumsOf(request));
     return undefined;
   }
 
-  /** Puts what a request took in the place of what was reserved for it; where nobody told, the reservation stands. */
+  /** Replaces a chat's reservation with the tokens that it used. If the response reports no usage, the reservation stands. */
   settle(request: HttpRequest, outcome: Outcome): void {
     if (!request.chat) return;
     const taken = tokensTaken(outcome);

@@ -5,7 +5,6 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { Session } from '../session.js';
 import { wordsOf } from '../transports/error-codes.js';
-import { phaseOf } from './phase.js';
 
 /** A test case with the check it belongs to. */
 export interface PlannedCase {
@@ -14,14 +13,14 @@ export interface PlannedCase {
 }
 
 /**
- * Tells again and again what all test cases wait for and nobody has answered yet, one request per key.
- * @param meanwhile only what they wait for since the last time: probes are under way, and nothing was held back
+ * Resumes the test cases with the responses so far, and returns the probes that they still wait for, one per key.
+ * @param meanwhile true returns only probes that are new since the last call; use it when all earlier ones are in flight
  */
-export type Collect = (meanwhile?: boolean) => readonly ProbeRequest[];
+export type Collect = (onlyNew?: boolean) => readonly ProbeRequest[];
 
 /**
- * Begins to judge all test cases. A check that throws asks nothing more and is named in the run's problems.
- * @param judge makes the work that judges one of them
+ * Starts all test cases. Each is a generator that yields the probes it needs. If one throws, it ends and is reported as a problem of the run.
+ * @param judge creates the generator of one test case
  */
 export function collector(
   session: Pick<Session, 'seen' | 'problem'>,
@@ -30,27 +29,21 @@ export function collector(
 ): Collect {
   const drive = new Drive();
   const owners = new Map<Judging<unknown>, Check>();
-  const failed = (check: Check | undefined, error: unknown): void =>
+  const reportDefect = (check: Check | undefined, error: unknown): void =>
     session.problem(
       `Failed to build the probes of ${check?.id ?? 'a check'}: ${wordsOf(error)}. Please report this as a defect of that check.`,
     );
-  for (const one of planned) {
-    const { check } = one;
+  for (const plannedCase of planned) {
+    const { check } = plannedCase;
     try {
-      const work = judge(one);
+      const work = judge(plannedCase);
       owners.set(work, check);
       drive.add(work);
     } catch (error) {
-      failed(check, error);
+      reportDefect(check, error);
     }
   }
-  const lost = (work: Judging<unknown>, error: unknown): void => failed(owners.get(work), error);
-  return (meanwhile = false) => (meanwhile ? drive.advanceMeanwhile(session.seen.look(), lost) : drive.advance(session.seen.look(), lost));
-}
-
-/** Those of the lowest phase among them. */
-export function lowestPhase(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
-  const phased = requests.map((request) => ({ question: request, phase: phaseOf(request) }));
-  const lowest = phased.reduce((least, { phase }) => Math.min(least, phase), Number.POSITIVE_INFINITY);
-  return phased.filter(({ phase }) => phase === lowest).map(({ question: request }) => request);
+  const onError = (work: Judging<unknown>, error: unknown): void => reportDefect(owners.get(work), error);
+  return (onlyNew = false) =>
+    onlyNew ? drive.advanceMeanwhile(session.seen.look(), onError) : drive.advance(session.seen.look(), onError);
 }

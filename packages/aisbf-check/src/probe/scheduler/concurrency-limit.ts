@@ -1,39 +1,71 @@
 import { type Release, Semaphore } from './locks.js';
 
-/** How many requests are under way at once, per place and in all. */
-export class Capacity {
-  readonly #places = new Map<string, Semaphore>();
-  readonly #all: Semaphore;
+/** Limits the number of requests in flight, for each target and in total. */
+export class ConcurrencyLimit {
+  readonly #targets = new Map<string, Semaphore>();
+  readonly #total: Semaphore;
 
   constructor(
-    readonly perPlace: number,
-    inAll: number,
+    readonly maxPerTarget: number,
+    maxTotal: number,
   ) {
-    this.#all = new Semaphore(inAll);
+    this.#total = new Semaphore(maxTotal);
   }
 
-  /** A place among those under way: given back by who got it, once. */
-  async enter(place: string): Promise<Release> {
-    await this.take(place);
-    return () => this.give(place);
+  /** Waits for a free slot. Call the returned function exactly once to release it. */
+  async acquire(target: string): Promise<Release> {
+    await this.#acquireSlot(target);
+    return () => this.#releaseSlot(target);
   }
 
-  /** The same for who gives it back by name: at once (undefined), or when the promise is kept. */
-  take(place: string): Promise<void> | undefined {
-    const own = this.#at(place).take();
-    return own === undefined ? this.#all.take() : own.then(() => this.#all.take());
+  /**
+   * Runs `work` for each item within the limits, round-robin by target. It uses one worker for each slot and not one promise for each item,
+   * because queued promises reach V8's old generation and hold memory until a full GC.
+   */
+  async forEach<T>(items: readonly T[], targetOf: (item: T) => string, work: (item: T) => Promise<unknown>): Promise<void> {
+    const itemsByTarget = new Map<string, T[]>();
+    for (const item of items) {
+      const target = targetOf(item);
+      const targetItems = itemsByTarget.get(target);
+      if (targetItems === undefined) itemsByTarget.set(target, [item]);
+      else targetItems.push(item);
+    }
+    const queues = [...itemsByTarget].map(([target, queued]) => ({ target, length: queued.length, queue: queued.values() }));
+    const workers: Promise<void>[] = [];
+    for (let slot = 0; slot < this.maxPerTarget; slot++) {
+      for (const { target, length, queue } of queues) if (slot < length) workers.push(this.#drain(target, queue, work));
+    }
+    await Promise.all(workers);
   }
 
-  give(place: string): void {
-    this.#all.give();
-    this.#at(place).give();
+  async #drain<T>(target: string, queue: Iterator<T>, work: (item: T) => Promise<unknown>): Promise<void> {
+    for (let next = queue.next(); next.done !== true; next = queue.next()) {
+      const slot = this.#acquireSlot(target);
+      if (slot) await slot;
+      try {
+        await work(next.value);
+      } finally {
+        this.#releaseSlot(target);
+      }
+    }
   }
 
-  #at(place: string): Semaphore {
-    const known = this.#places.get(place);
+  /** Returns undefined if a slot is free, otherwise a promise to await. */
+  #acquireSlot(target: string): Promise<void> | undefined {
+    const targetSlot = this.#semaphoreOf(target).take();
+    return targetSlot === undefined ? this.#total.take() : targetSlot.then(() => this.#total.take());
+  }
+
+  #releaseSlot(target: string): void {
+    this.#total.give();
+    this.#semaphoreOf(target).give();
+  }
+
+  #semaphoreOf(target: string): Semaphore {
+    const known = this.#targets.get(target);
     if (known) return known;
-    const made = new Semaphore(this.perPlace);
-    this.#places.set(place, made);
-    return made;
+    const semaphore = new Semaphore(this.maxPerTarget);
+    this.#targets.set(target, semaphore);
+    return semaphore;
   }
 }

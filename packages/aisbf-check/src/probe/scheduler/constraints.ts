@@ -1,66 +1,128 @@
 import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
-import { lowestPhase } from './collect-probes.js';
-import { phaseOf } from './phase.js';
+import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
-/** Phases that change what other requests look at, are sent at once, or use a limit up: nothing else is under way meanwhile. */
-const CHANGES = 1;
-const ALONE: ReadonlySet<number> = new Set([CHANGES, 5, 6, 7]);
-const FIRST_OF_CHATS = 2;
-/** From here on chats are only sent where those of earlier phases completed. */
-const FIRST_THAT_BUILDS_ON_OTHERS = 3;
+type Probes = readonly ProbeRequest[];
 
-const isAlone = (request: ProbeRequest): boolean => ALONE.has(phaseOf(request));
-
-const isPaced = (request: ProbeRequest): boolean => 'pauseMs' in request && request.pauseMs !== undefined;
-const isChatNow = (request: ProbeRequest): boolean => phaseOf(request) >= FIRST_OF_CHATS && !isAlone(request) && !isPaced(request);
-
-/** Paced probes observe the cluster for seconds, and no chat begins beside them. So they wait for the chats that are wanted or under way. */
-export const chatsFirst = (open: readonly ProbeRequest[], awaited: readonly ProbeRequest[]): readonly ProbeRequest[] =>
-  open.some(isChatNow) || awaited.some(isChatNow) ? open.filter((request) => !isPaced(request)) : open;
-
-/** Returns the requests that can be sent together. A test that changes the cluster must run alone. */
-export function withOneExclusiveTest(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
-  const others = requests.filter(({ step }) => step?.exclusiveTest === undefined);
-  if (others.length > 0) return others;
-  return requests.filter(({ step }) => step?.exclusiveTest === requests[0]?.step?.exclusiveTest);
+/** What the constraints know about the probes that have started and have no outcome yet. */
+export interface Activity {
+  /** True if there are none. */
+  readonly isIdle: boolean;
+  /** Those that others have to wait for. An overdue read is not among them, so that a hanging target does not stall the run. */
+  readonly awaited: Probes;
+  /** Targets that must get no new probe for now: they may be hanging, or the order of their requests is being measured. */
+  readonly blockedTargets: ReadonlySet<string>;
 }
 
-/** Places that a request goes to. */
-function placesOf(request: ProbeRequest): readonly string[] {
-  if (request.kind === 'http' || request.kind === 'tls') return [destinationName(request.to)];
-  return request.kind === 'bracket' ? request.stimuli.map(({ to }) => destinationName(to)) : [];
+/** Returns those of the candidates that this constraint allows to start. */
+type Constraint = (candidates: Probes, activity: Activity) => Probes;
+
+/** Decides which of the probes that test cases want may start now. Use one instance for each pass over the test cases. */
+export class Constraints {
+  /** Each constraint narrows what the one before it has left. */
+  readonly #constraints: readonly Constraint[] = [
+    cheapProbesFirst(),
+    chatsBeforePacedProbes,
+    chatsAfterReadsAndWrites,
+    avoidBlockedTargets,
+    disruptivePhasesRunAlone,
+    earliestPhaseFirst,
+    oneWritingSpecAtATime,
+  ];
+
+  startable(wanted: Probes, activity: Activity): Probes {
+    // The later steps of a spec bypass all constraints, because their `within` is timed from the step before.
+    const followUps = wanted.filter(({ step }) => step?.isFollowUp === true);
+    if (followUps.length > 0) return followUps;
+    return this.#constraints.reduce((candidates, constraint) => constraint(candidates, activity), wanted);
+  }
 }
 
-/** Keys of all that is sent for a request. */
-const keysOf = (request: ProbeRequest): readonly string[] =>
-  request.kind === 'bracket' ? [request.key, ...request.stimuli.map(({ key }) => key)] : [request.key];
+/** A run begins with small reads, canary rows and direct chats. They reach every component, so most causes are known after them. */
+function cheapProbesFirst(): Constraint {
+  let areCheapProbesDone = false;
+  return (candidates, { awaited }) => {
+    if (areCheapProbesDone) return candidates;
+    const cheap = candidates.filter(isCheap);
+    areCheapProbesDone = cheap.length === 0 && awaited.length === 0;
+    return areCheapProbesDone ? candidates : cheap;
+  };
+}
+
+/** Paced probes observe the cluster for seconds, and no chat begins beside them. So they wait for the chats that are wanted or pending. */
+function chatsBeforePacedProbes(candidates: Probes, { awaited }: Activity): Probes {
+  const hasChats = candidates.some(isOrdinaryChat) || awaited.some(isOrdinaryChat);
+  return hasChats ? candidates.filter((probe) => !isPaced(probe)) : candidates;
+}
+
+/** Reads may join any pending probes. Chats may join only other chats, and not while a write waits that would change what they show. */
+function chatsAfterReadsAndWrites(candidates: Probes, { awaited }: Activity): Probes {
+  if (awaited.length === 0) return candidates;
+  const haveChatsBegun = awaited.some((probe) => phaseOf(probe) >= PHASE.directChats);
+  const isWriteWaiting = candidates.some((probe) => phaseOf(probe) === PHASE.writes);
+  return haveChatsBegun && !isWriteWaiting ? candidates : candidates.filter((probe) => phaseOf(probe) === PHASE.reads);
+}
 
 /**
- * What may be sent while other requests are under way: nothing to a place that is not yet known to respond or not, nothing that is under way as a
- * part of another request, and nothing that must be alone. Reads may always; chats beside other chats, unless something waits that changes what
- * they would show.
- *
- * @param awaited requests under way that are not overdue
- * @param undecided names of places that nothing is to be sent to
- * @returns none: wait
+ * A probe waits if its target is blocked, or if it is already pending as a part of another probe. Rotations and later phases build on the
+ * results of earlier ones, so they also wait for every earlier probe that is held back here.
  */
-export function startable(
-  open: readonly ProbeRequest[],
-  awaited: readonly ProbeRequest[],
-  undecided: ReadonlySet<string>,
-): readonly ProbeRequest[] {
-  if (awaited.some(isAlone)) return [];
-  const underWay = new Set(awaited.flatMap(keysOf));
-  const isHeld = (request: ProbeRequest): boolean =>
-    placesOf(request).some((place) => undecided.has(place)) || keysOf(request).some((key) => underWay.has(key));
-  const free = open.filter((request) => !isHeld(request) && !isAlone(request));
-  const heldPhases = open.filter(isHeld).map(phaseOf);
-  const lacksEarlier = (phase: number): boolean => phase >= FIRST_THAT_BUILDS_ON_OTHERS && heldPhases.some((held) => held < phase);
-  if (awaited.length === 0) {
-    const next = lowestPhase(free);
-    return next[0] !== undefined && lacksEarlier(phaseOf(next[0])) ? [] : next;
-  }
-  const mayChat = awaited.some((request) => phaseOf(request) >= FIRST_OF_CHATS) && !open.some((request) => phaseOf(request) === CHANGES);
-  return free.filter((request) => phaseOf(request) === 0 || (mayChat && !lacksEarlier(phaseOf(request))));
+function avoidBlockedTargets(candidates: Probes, { isIdle, awaited, blockedTargets }: Activity): Probes {
+  if (isIdle) return candidates;
+  const pendingKeys = new Set(awaited.flatMap(keysOf));
+  const isHeld = (probe: ProbeRequest): boolean =>
+    targetsOf(probe).some((target) => blockedTargets.has(target)) || keysOf(probe).some((key) => pendingKeys.has(key));
+  const held = new Set(candidates.filter(isHeld));
+  if (held.size === 0) return candidates;
+  const earliestHeldPhase = Math.min(...new Set([...held].map(phaseOf)));
+  const lastAllowedPhase = Math.max(PHASE.directChats, earliestHeldPhase);
+  return candidates.filter((probe) => !held.has(probe) && phaseOf(probe) <= lastAllowedPhase);
 }
+
+/** A disruptive probe starts only when nothing is pending, and nothing starts beside it. */
+function disruptivePhasesRunAlone(candidates: Probes, { isIdle, awaited }: Activity): Probes {
+  if (isIdle) return candidates;
+  return awaited.some(isDisruptive) ? [] : candidates.filter((probe) => !isDisruptive(probe));
+}
+
+/** When there is nothing to wait for, only the earliest phase starts. */
+function earliestPhaseFirst(candidates: Probes, { awaited }: Activity): Probes {
+  return awaited.length === 0 ? lowestPhase(candidates) : candidates;
+}
+
+/** The tests of specs that change the cluster run after the other probes of their phase, one test at a time. */
+function oneWritingSpecAtATime(candidates: Probes): Probes {
+  const others = candidates.filter(({ step }) => step?.exclusiveTest === undefined);
+  if (others.length > 0) return others;
+  return candidates.filter(({ step }) => step?.exclusiveTest === candidates[0]?.step?.exclusiveTest);
+}
+
+/**
+ * Large bodies and streams are not cheap, because they take long and test one property each. A chat through the balancer locks its provider
+ * on every node, and a rotation mostly repeats what direct chats show.
+ */
+function isCheap(probe: ProbeRequest): boolean {
+  if (phaseOf(probe) > PHASE.directChats) return false;
+  if (probe.kind === 'bracket') return probe.stimuli.every(isCheap);
+  if (probe.kind !== 'http') return true;
+  const { chat, to, bodyBytes } = probe;
+  return chat === undefined ? bodyBytes === undefined : chat.stream === undefined && to.kind !== 'balancer';
+}
+
+/** These phases change what other probes would see, need the nodes to themselves, or use up a limit. */
+const DISRUPTIVE_PHASES: ReadonlySet<number> = new Set([PHASE.writes, PHASE.concurrentChats, PHASE.providerFailures, PHASE.rejections]);
+
+const isDisruptive = (probe: ProbeRequest): boolean => DISRUPTIVE_PHASES.has(phaseOf(probe));
+
+const isPaced = (probe: ProbeRequest): boolean => 'pauseMs' in probe && probe.pauseMs !== undefined;
+
+const isOrdinaryChat = (probe: ProbeRequest): boolean => phaseOf(probe) >= PHASE.directChats && !isDisruptive(probe) && !isPaced(probe);
+
+function targetsOf(probe: ProbeRequest): readonly string[] {
+  if (probe.kind === 'http' || probe.kind === 'tls') return [destinationName(probe.to)];
+  return probe.kind === 'bracket' ? probe.stimuli.map(({ to }) => destinationName(to)) : [];
+}
+
+/** A bracket reads a store around some HTTP requests (its stimuli), and has their keys as well as its own. */
+const keysOf = (probe: ProbeRequest): readonly string[] =>
+  probe.kind === 'bracket' ? [probe.key, ...probe.stimuli.map(({ key }) => key)] : [probe.key];

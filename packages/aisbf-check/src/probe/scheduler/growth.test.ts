@@ -13,7 +13,7 @@ import { planRun } from '../plan.js';
 import { collector } from './collect-probes.js';
 import { LiveResponses } from './recording/live-responses.js';
 
-/** Counts how often somebody looks for an answer. */
+/** Counts how often a response is looked up. */
 class CountingResponses extends LiveResponses {
   looks = 0;
 
@@ -35,7 +35,7 @@ class CountingResponses extends LiveResponses {
   }
 }
 
-/** What a check is told by so many nodes: the same to ask and to judge by, so it is run once. */
+/** Runs a check on so many nodes. Probing and judging use the same responses, so the run is cached. */
 const runsOf = oncePer((check: Check) =>
   memoize((nodes: number) => {
     const { cluster, edits } = labOf(nodes);
@@ -55,7 +55,7 @@ const broken = (text: string): never => {
   throw new Error(text);
 };
 
-/** Looks that one round of asking takes, after everything was answered. */
+/** Counts the lookups of one scheduler pass after every probe has a response. */
 function looksOfSending(check: Check, nodes: number): number {
   const { ctx, record } = runsOf(check)(nodes);
   const { cells } = planRun([check], ctx, undefined, broken);
@@ -66,7 +66,7 @@ function looksOfSending(check: Check, nodes: number): number {
   return seen.looks;
 }
 
-/** Looks that judging takes. */
+/** Counts the lookups of judging. */
 function looksOfJudging(check: Check, nodes: number): number {
   const { ctx, record } = runsOf(check)(nodes);
   const seen = counting(record.observations);
@@ -83,9 +83,9 @@ test('further nodes pass as the recorded ones do, so the work of a whole run is 
   expect(checks.filter(isRecorded).flatMap((check) => oddities(runsOf(check)(6)))).toEqual([]);
 });
 
-/* Every check over nodes must stay usable with hundreds of them. Twice the nodes are twice the cells, and may take twice the looks. */
+/* Every check must stay usable with hundreds of nodes. Twice the nodes give twice the test cases, and may take twice the lookups. */
 describe.each(checks.map((check) => [check.id, check] as const))('twice the nodes for %s', (_id, check) => {
-  test('take no more than twice the work to ask', () => {
+  test('take no more than twice the work to probe', () => {
     expect(looksOfSending(check, 12)).toBeLessThanOrEqual(looksOfSending(check, 6) * 2.1);
   });
 

@@ -1,4 +1,4 @@
-/** Gives back what was acquired; more than one call has no effect. */
+/** Releases what was acquired. Further calls have no effect. */
 export type Release = () => void;
 
 function once(work: () => void): Release {
@@ -10,7 +10,7 @@ function once(work: () => void): Release {
   };
 }
 
-/** At most `size` holders at once, in the order they came. */
+/** Admits at most `size` holders at once, first come first served. */
 export class Semaphore {
   #free: number;
   readonly #queue: (() => void)[] = [];
@@ -24,7 +24,7 @@ export class Semaphore {
     return once(() => this.give());
   }
 
-  /** Takes a place: at once (undefined), or when the promise is kept. Whoever took one gives it back once. */
+  /** Acquires a slot, to be released exactly once. Returns undefined if a slot is free, otherwise a promise to await. */
   take(): Promise<void> | undefined {
     if (this.#free === 0) return new Promise((resolve) => this.#queue.push(resolve));
     this.#free--;
@@ -38,7 +38,7 @@ export class Semaphore {
   }
 }
 
-/** Held by any number of the same group at once, or by one alone; never by two groups. In the order they came. */
+/** A lock that is shared by any number of holders of one group, or held exclusively. Waiters are admitted first come first served. */
 class GroupLock {
   #holders = 0;
   #group: string | undefined;
@@ -69,19 +69,19 @@ class GroupLock {
   }
 }
 
-/** One lock wanted: `group` left out means alone. */
+/** Names a lock to acquire. Holders with the same `group` share it, and without a group it is exclusive. */
 export interface LockWish {
   readonly key: string;
   readonly group?: string;
 }
 
-/** Locks by name. Taken one by one in the order of their names, so no two takers can wait for each other. */
+/** A set of named locks. They are always acquired in alphabetical order, which rules out deadlocks. */
 export class Locks {
   readonly #locks = new Map<string, GroupLock>();
 
-  async acquire(wishes: readonly LockWish[]): Promise<Release> {
-    if (wishes.length === 0) return () => undefined;
-    const inOrder = [...new Map(wishes.map((wish) => [wish.key, wish])).values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+  async acquire(requests: readonly LockWish[]): Promise<Release> {
+    if (requests.length === 0) return () => undefined;
+    const inOrder = [...new Map(requests.map((request) => [request.key, request])).values()].sort((a, b) => (a.key < b.key ? -1 : 1));
     const held: Release[] = [];
     for (const { key, group } of inOrder) held.push(await this.#lock(key).acquire(group));
     return () => {
@@ -92,8 +92,8 @@ export class Locks {
   #lock(key: string): GroupLock {
     const known = this.#locks.get(key);
     if (known) return known;
-    const made = new GroupLock();
-    this.#locks.set(key, made);
-    return made;
+    const lock = new GroupLock();
+    this.#locks.set(key, lock);
+    return lock;
   }
 }

@@ -2,86 +2,94 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
+import type { Activity } from './constraints.js';
 import { runBatch } from './send-batch.js';
 
-/** How often batches are looked at for requests that get no response. */
-const LOOK_MS = 100;
+/** While no response arrives, the scheduler checks this often for overdue requests. */
+const OVERDUE_CHECK_MS = 100;
 
-/** Batches that were begun and have not ended, each with its requests. */
-export class Batches {
+/** Tracks the probes that the scheduler has started. Probes that start together form a batch, and several batches may run at once. */
+export class PendingProbes {
   readonly #batches = new Map<Promise<unknown>, readonly ProbeRequest[]>();
   readonly #keys = new Set<string>();
-  readonly #failures: unknown[] = [];
-  /** What was under way when the round began. */
-  #ofRound: readonly ProbeRequest[] = [];
+  readonly #errors: unknown[] = [];
+  /** The probes that were pending when the current round began. */
+  #roundProbes: readonly ProbeRequest[] = [];
 
   constructor(readonly session: Session) {}
 
+  /** True if no batch is running. */
   get isEmpty(): boolean {
     return this.#batches.size === 0;
   }
 
-  /** True when every request of them has a result. */
+  /** True if every started probe has an outcome, although its batch may still be finishing. */
   get isIdle(): boolean {
-    return this.underWay().length === 0;
+    return this.#withoutOutcome().length === 0;
   }
 
-  /** True when all that was under way at the beginning of the last round has ended. */
-  get isNewRound(): boolean {
-    return this.#ofRound.every(({ key }) => !this.#keys.has(key) || this.session.seen.has(key));
+  get hasRoundEnded(): boolean {
+    return this.#roundProbes.every(({ key }) => !this.#keys.has(key) || this.session.seen.has(key));
   }
 
-  begin(requests: readonly ProbeRequest[]): void {
-    const isNewRound = this.isNewRound;
-    const batch: Promise<unknown> = runBatch(this.session, requests)
-      .catch((error: unknown) => void this.#failures.push(error))
+  start(probes: readonly ProbeRequest[]): void {
+    const isNewRound = this.hasRoundEnded;
+    const batch: Promise<unknown> = runBatch(this.session, probes)
+      .catch((error: unknown) => void this.#errors.push(error))
       .then(() => {
         this.#batches.delete(batch);
-        for (const { key } of requests) this.#keys.delete(key);
+        for (const { key } of probes) this.#keys.delete(key);
       });
-    this.#batches.set(batch, requests);
-    for (const { key } of requests) this.#keys.add(key);
-    if (isNewRound) this.#ofRound = this.underWay();
+    this.#batches.set(batch, probes);
+    for (const { key } of probes) this.#keys.add(key);
+    if (isNewRound) this.#roundProbes = this.#withoutOutcome();
   }
 
-  /** Those of some requests that are in none of them. */
-  without(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
-    return this.isEmpty ? requests : requests.filter(({ key }) => !this.#keys.has(key));
+  /** Returns the probes that are in no running batch. */
+  exclude(probes: readonly ProbeRequest[]): readonly ProbeRequest[] {
+    return this.isEmpty ? probes : probes.filter(({ key }) => !this.#keys.has(key));
   }
 
-  /** Requests without a result. */
-  underWay(): readonly ProbeRequest[] {
-    return [...this.#batches.values()].flat().filter(({ key }) => !this.session.seen.has(key));
-  }
-
-  /** Of requests without a result those that others wait for: a chat always, for it may put a provider into cooldown, and what is not overdue. */
-  awaited(underWay: readonly ProbeRequest[]): readonly ProbeRequest[] {
-    const overdue = this.session.inFlight.overduePlaces();
-    const isOverdue = (request: ProbeRequest): boolean =>
-      request.kind === 'http' && request.chat === undefined && overdue.has(destinationName(request.to));
-    return underWay.filter((request) => !isOverdue(request));
+  activity(): Activity {
+    const { inFlight, health } = this.session;
+    const pending = this.#withoutOutcome();
+    const overdueTargets = inFlight.overdueTargets();
+    // A chat is always awaited, because its failure decides whether further chats could put a provider into cooldown.
+    const isOverdue = (probe: ProbeRequest): boolean =>
+      probe.kind === 'http' && probe.chat === undefined && overdueTargets.has(destinationName(probe.to));
+    // A target is blocked only until its first time-out. After that its requests get short time-outs, and may start.
+    const possiblyHanging = [...overdueTargets].filter((target) => !health.hasTimedOut(target));
+    return {
+      isIdle: pending.length === 0,
+      awaited: pending.filter((probe) => !isOverdue(probe)),
+      blockedTargets: new Set([...possiblyHanging, ...inFlight.orderedTargets()]),
+    };
   }
 
   /**
-   * Until a batch ends, a request has a result, or something is overdue for a moment.
+   * Waits until a batch ends, a probe gets its outcome, or a request is overdue.
    *
-   * @param restMs milliseconds that pass at least, unless a batch ends
-   * @param isWanted whether somebody wants to go on although nothing has changed
-   * @throws what a batch failed with
+   * @param minWaitMs the least time to wait, unless a batch ends
+   * @param shouldWake ends the wait although nothing has changed
+   * @throws the error of a batch that failed
    */
-  async change(restMs: number, isWanted: () => boolean): Promise<void> {
-    const ended = Promise.race(this.#batches.keys()).then(() => true);
-    const result = this.session.seen.next().then(() => true);
-    await Promise.race([ended, sleep(restMs, undefined, { ref: false })]);
-    while (!(await Promise.race([ended, result, sleep(LOOK_MS, false, { ref: false })]))) {
-      if (this.session.inFlight.overduePlaces().size > 0 || isWanted()) break;
+  async waitForChange(minWaitMs: number, shouldWake: () => boolean): Promise<void> {
+    const batchEnded = Promise.race(this.#batches.keys()).then(() => true);
+    const outcomeArrived = this.session.seen.next().then(() => true);
+    await Promise.race([batchEnded, sleep(minWaitMs, undefined, { ref: false })]);
+    while (!(await Promise.race([batchEnded, outcomeArrived, sleep(OVERDUE_CHECK_MS, false, { ref: false })]))) {
+      if (this.session.inFlight.overdueTargets().size > 0 || shouldWake()) break;
     }
-    if (this.#failures.length > 0) throw this.#failures[0];
+    if (this.#errors.length > 0) throw this.#errors[0];
   }
 
-  /** Until all have ended. @throws what a batch failed with */
-  async end(): Promise<void> {
+  /** @throws the error of a batch that failed */
+  async waitForAll(): Promise<void> {
     await Promise.all(this.#batches.keys());
-    if (this.#failures.length > 0) throw this.#failures[0];
+    if (this.#errors.length > 0) throw this.#errors[0];
+  }
+
+  #withoutOutcome(): readonly ProbeRequest[] {
+    return [...this.#batches.values()].flat().filter(({ key }) => !this.session.seen.has(key));
   }
 }

@@ -2,6 +2,7 @@ import type { Allowance, Effect } from '../../model/effect.js';
 import type { Outcome, WithheldBecause } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
+/** Returns the outcome of a probe that was not sent. */
 export const withheld = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
 function effectsOf(request: ProbeRequest): ReadonlySet<Effect> {
@@ -16,7 +17,7 @@ function effectsOf(request: ProbeRequest): ReadonlySet<Effect> {
   return new Set([request.effect, ...parts.map((part) => part.effect)]);
 }
 
-/** The outcome of a request that does more than is allowed, undefined where it may be asked. */
+/** Returns a skipped outcome if the probe has a side effect that `--allow` does not permit, and otherwise undefined. */
 export function forbiddenEffect(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {
   const missing = [...effectsOf(request)].filter((effect) => effect !== 'read' && !allow.includes(effect));
   if (missing.length === 0) return undefined;

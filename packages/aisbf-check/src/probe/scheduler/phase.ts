@@ -1,28 +1,52 @@
 import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 
-/**
- * When a request may be sent: 0 reads, 1 mutating brackets, 2 direct chats, 3 rotations, 4 autoselects, 5 chats that are to be sent at once,
- * 6 requests of specs that may fail at a provider, 7 what uses a limit up, or may set off a guard.
- */
-export type Phase = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7;
+/** The order in which the scheduler prefers probes, from harmless to disruptive. Phases may overlap where constraints.ts allows it. */
+export const PHASE = {
+  reads: 0,
+  /** Canary rows, configuration changes, and specs that write. */
+  writes: 1,
+  directChats: 2,
+  rotations: 3,
+  autoselects: 4,
+  /** Chats of several identities that must overlap on a node. */
+  concurrentChats: 5,
+  /** Requests of specs that may fail at a provider on purpose. */
+  providerFailures: 6,
+  /** Requests that exhaust a rate limit or are meant to be rejected. A guard may block this client after them. */
+  rejections: 7,
+} as const;
 
-const chatPhases = { direct: 2, rotation: 3, autoselect: 4 } as const;
+export type Phase = (typeof PHASE)[keyof typeof PHASE];
+
+const CHAT_PHASES = { direct: PHASE.directChats, rotation: PHASE.rotations, autoselect: PHASE.autoselects } as const;
 
 function httpPhase(request: HttpRequest): Phase {
-  if (request.step?.mayFailProvider === true) return 6;
-  if (request.chat) return request.chat.atOnce ? 5 : chatPhases[request.chat.kind];
-  if (request.afterChats === true || request.bearer.kind === 'wrong') return 7;
-  return request.effect === 'read' ? 0 : request.effect === 'mutates' ? 1 : 7;
+  if (request.step?.mayFailProvider === true) return PHASE.providerFailures;
+  if (request.chat) return request.chat.atOnce ? PHASE.concurrentChats : CHAT_PHASES[request.chat.kind];
+  if (request.afterChats === true || request.bearer.kind === 'wrong') return PHASE.rejections;
+  if (request.effect === 'read') return PHASE.reads;
+  return request.effect === 'mutates' ? PHASE.writes : PHASE.rejections;
 }
 
-/** A bracket waits for the latest of its stimuli, and is never a mere read. */
+/** A bracket reads a store around some HTTP requests (its stimuli), so it belongs to the latest phase of any of its parts. */
+function bracketPhase({ effect, setup, stimuli }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
+  const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
+  const earliest = effect === 'spends' ? PHASE.directChats : storePhase;
+  return stimuli.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
+}
+
 export function phaseOf(request: ProbeRequest): Phase {
-  if (request.step?.exclusiveTest !== undefined) return 1;
+  if (request.step?.exclusiveTest !== undefined || request.kind === 'convergence') return PHASE.writes;
   if (request.kind === 'http') return httpPhase(request);
-  if (request.kind === 'bracket') {
-    const own: Phase = request.effect === 'spends' ? 2 : request.effect === 'mutates' || request.setup.length > 0 ? 1 : 0;
-    return request.stimuli.map(httpPhase).reduce((latest, phase) => (phase > latest ? phase : latest), own);
-  }
-  if (request.kind === 'convergence') return 1;
-  return request.effect === 'read' ? 0 : 1;
+  if (request.kind === 'bracket') return bracketPhase(request);
+  return request.effect === 'read' ? PHASE.reads : PHASE.writes;
+}
+
+const lowestPhaseNumber = (requests: readonly ProbeRequest[]): number =>
+  requests.reduce((lowest, request) => Math.min(lowest, phaseOf(request)), Number.POSITIVE_INFINITY);
+
+/** Returns the probes of the earliest phase among them. */
+export function lowestPhase(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
+  const lowest = lowestPhaseNumber(requests);
+  return requests.filter((request) => phaseOf(request) === lowest);
 }

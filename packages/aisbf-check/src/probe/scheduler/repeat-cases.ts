@@ -9,17 +9,17 @@ import type { PlannedCase } from './collect-probes.js';
 import { sendAll } from './scheduler.js';
 
 /**
- * Names the test cases that are to be judged once more, from what the run has seen so far; none: it is enough.
- * @param verdicts of every test case, when it was judged for the first time
- * @param mostRequests so many requests may all of them together take
+ * Chooses the test cases to run again, from the record so far. An empty list ends the repeats.
+ * @param results the first result of every test case
+ * @param mostRequests how many requests the chosen test cases may send in total
  */
 export type ChooseRepeats = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>, mostRequests: number) => readonly CaseId[];
 
 /**
- * Judges test cases again, as long as somebody names any.
+ * Runs test cases again to decide between competing explanations, until `choose` returns none or the request limit is used up.
  *
  * @param events the run's first events
- * @returns why it ended early
+ * @returns why the run ended early, if it did
  */
 export async function repeatCases(
   session: Session,
@@ -29,17 +29,17 @@ export async function repeatCases(
   choose: (soFar: RunRecord, mostRequests: number) => readonly CaseId[],
 ): Promise<string | undefined> {
   const repeated: Repeated[] = [];
-  let left = MAX_REPEATED;
-  for (let nth = 2; left > 0 && !session.signal.aborted; nth += 1) {
-    const wanted = new Set(choose({ ...events, repeated, observations: [...session.seen.all()] }, left));
+  let remainingRequests = MAX_REPEATED;
+  for (let nth = 2; remainingRequests > 0 && !session.signal.aborted; nth += 1) {
+    const wanted = new Set(choose({ ...events, repeated, observations: [...session.seen.all()] }, remainingRequests));
     const cases = planned.filter(({ cell }) => wanted.has(caseId(cell)));
     if (cases.length === 0) return undefined;
     const event: Repeated = { type: 'repeated', nth, cells: cases.map(({ cell }) => caseId(cell)) };
     repeated.push(event);
     session.emit(event);
-    const own = contextAgain(ctx, nth);
-    left -= cases.reduce((sum, { check, cell }) => sum + Math.max(1, check.worstCase(cell, own).requests), 0);
-    const stopped = await sendAll(session, cases, ({ check, cell }) => judgeAgain(check, cell, own, nth));
+    const repeatContext = contextAgain(ctx, nth);
+    remainingRequests -= cases.reduce((sum, { check, cell }) => sum + Math.max(1, check.worstCase(cell, repeatContext).requests), 0);
+    const stopped = await sendAll(session, cases, ({ check, cell }) => judgeAgain(check, cell, repeatContext, nth));
     if (stopped !== undefined) return stopped;
   }
   return undefined;

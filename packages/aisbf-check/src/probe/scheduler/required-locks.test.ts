@@ -30,7 +30,7 @@ describe('chats over a rotation whose members are unknown', () => {
     expect(exclusive(chatTo(n2, 'root1', 'autoselect/chat'))).not.toContain('aa group rotation/support');
   });
 
-  it('are refused on every place after the failure of a provider, unless harm is allowed', () => {
+  it('are forbidden on every target after a provider failure, unless harm is allowed', () => {
     for (const harmAllowed of [false, true]) {
       const ledger = new HarmLedger(harmAllowed);
       const first = chatTo(n1, 'alice', 'rotation/support');
@@ -41,7 +41,7 @@ describe('chats over a rotation whose members are unknown', () => {
     }
   });
 
-  it('are never sent without their group, for nothing could stop them', () => {
+  it('are never sent without their group, because nothing could stop them', () => {
     const { sentinel: _sentinel, ...chat } = { ...chatTo(n1, 'alice', 'x').chat, kind: 'rotation' as const, providers: undefined };
     expect(new HarmLedger(false).forbids({ ...chatTo(n1, 'alice', 'x'), chat }, ['n1'])).toContain('is unknown');
   });

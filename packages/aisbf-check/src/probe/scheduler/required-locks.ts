@@ -3,44 +3,48 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockWish } from './locks.js';
 
-/** Names of the places a request may end up at: through the balancer, any node. Draining nodes are nobody's. */
+/** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
 export function placesOf(request: HttpRequest, cluster: Cluster): readonly string[] {
   if (request.to.kind !== 'balancer') return [destinationName(request.to)];
   return cluster.nodes.filter((node) => node.drain === undefined).map((node) => node.id);
 }
 
-/** Name of the lock on one token. */
+/** Returns the name of the lock on the request's token. */
 export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stringify(request.bearer)}`;
 
 /**
- * What must be held for a chat until nothing more is sent for it: a provider on a node is asked by one at a time. The prefixes of the names are the
- * order in which locks are taken: bearers first, so that a bracket can hold its bearers while its stimuli take the rest, and nodes last.
+ * Returns the locks that a chat holds until it and its repeat have ended: each provider gets one chat at a time from each node.
+ * Locks are acquired alphabetically, so the prefixes `a` to `d` fix their order. Tokens come first, which lets a bracket (store reads
+ * around some requests) hold its tokens while its requests acquire the rest.
  */
 export function chatWishes(request: HttpRequest, cluster: Cluster, bearerHeld: boolean): readonly LockWish[] {
   const { chat } = request;
   if (!chat) return [];
   return [
-    // One at a time in the whole cluster. The name sorts behind the bearers', which a bracket may hold already.
+    // A route with unknown providers gets one chat at a time in the whole cluster.
     ...(chat.sentinel === undefined ? [] : [{ key: `aa group ${chat.sentinel}` }]),
     ...(bearerHeld ? [] : [{ key: bearerKey(request), group: 'completion' }]),
-    ...placesOf(request, cluster).flatMap((place) =>
-      (chat.providers ?? []).map((provider) => ({ key: `b provider ${provider} on ${place}` })),
+    ...placesOf(request, cluster).flatMap((target) =>
+      (chat.providers ?? []).map((provider) => ({ key: `b provider ${provider} on ${target}` })),
     ),
   ];
 }
 
 /**
- * What must be held while one request is under way: health and completions of ours exclude each other on a node.
+ * Returns the locks that a request holds while it is in flight: health requests and chats exclude each other on a node.
  *
- * @param alone nothing else that takes its nodes' locks goes beside it: some providers' calls block the whole node, and others' chats are late for it
+ * @param alone true locks the nodes exclusively; calls to some providers block the whole node, which would delay this chat
  */
 export function nodeWishes(request: HttpRequest, cluster: Cluster, alone: boolean): readonly LockWish[] {
   if (!request.chat && !request.health && !request.step?.isTimed) return [];
   const group = request.chat ? 'completion' : 'health';
-  return placesOf(request, cluster).map((place) => ({ key: `c node ${place}`, ...(alone ? {} : { group }) }));
+  return placesOf(request, cluster).map((target) => ({ key: `c node ${target}`, ...(alone ? {} : { group }) }));
 }
 
-/** Brackets that count a rise must be the only ones in flight with their tokens. */
+/** Requests whose order of arrival is evaluated (`inTurn`) go to a target one by one, under this lock. */
+export const orderLock = ({ to }: HttpRequest): LockWish => ({ key: `d order ${destinationName(to)}` });
+
+/** Returns the token locks of brackets that count a rise in usage. No other chat with those tokens may be in flight meanwhile. */
 export function bearersToHold(brackets: readonly BracketRequest[]): readonly LockWish[] {
   return brackets
     .filter((bracket) => bracket.after.some((step) => step.until.kind === 'risen-by'))

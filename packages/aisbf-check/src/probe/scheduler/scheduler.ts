@@ -1,88 +1,79 @@
 import { performance } from 'node:perf_hooks';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Judging } from '../../checks/core/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
-import { collector, lowestPhase, type PlannedCase } from './collect-probes.js';
-import { chatsFirst, startable, withOneExclusiveTest } from './constraints.js';
-import { Opening } from './opening.js';
-import { Batches } from './pending-probes.js';
+import { collector, type PlannedCase } from './collect-probes.js';
+import { Constraints } from './constraints.js';
+import { PendingProbes } from './pending-probes.js';
 
-/** No check needs nearly as many; one that always asks something new must not run for ever. */
+/** No check needs nearly this many rounds. The limit stops a defective one that always wants another probe. */
 const MAX_ROUNDS = 250;
-/** After new responses the test cases go on at once, but take no more than one part in so many of the time. */
-const SHARE_OF_TIME = 10;
+/** After each pass the scheduler rests this many times as long as the pass took, which caps its share of the CPU. */
+const REST_FACTOR = 10;
 
-function nextOf(session: Session, open: readonly ProbeRequest[], batches: Batches, opening: Opening): readonly ProbeRequest[] {
-  // Interrupted, none is sent: all are recorded as withheld at once.
-  if (session.signal.aborted) return open;
-  const followUps = open.filter(({ step }) => step?.isFollowUp === true);
-  if (followUps.length > 0) return followUps;
-  const underWay = batches.underWay();
-  const awaited = batches.awaited(underWay);
-  const admitted = chatsFirst(opening.admit(open, awaited), awaited);
-  return withOneExclusiveTest(underWay.length === 0 ? lowestPhase(admitted) : startable(admitted, awaited, session.undecidedPlaces()));
-}
-
-/** Looks at a run in its quiet moments; `isIdle`: no probe is under way at all. */
-export interface Onlooker {
+/** Inspects a run before it ends. `isIdle` is true if no probe is pending. */
+export interface Inspector {
   isDue(isIdle: boolean): boolean;
-  /** @returns why the run ends here; what is under way has been told to end then */
-  look(isIdle: boolean): string | undefined;
+  /** Returns a reason if the run should end here. The inspector has then already aborted the pending probes. */
+  inspect(isIdle: boolean): string | undefined;
 }
 
-/** A run must not end early between the write of a spec and its cleanup. */
-const isQuiet = ({ round, signal, inFlight, specWrites }: Session): boolean =>
+/** An inspection blocks this process, so it must not distort a measurement, nor end the run between a spec's write and its cleanup. */
+const mayInspect = ({ round, signal, inFlight, specWrites }: Session): boolean =>
   round > 0 && !signal.aborted && inFlight.isQuiet && !specWrites.needsCleanup;
 
 /**
- * Sends what the test cases want to know until nobody wants to know anything more. Each goes on as soon as it has a response, and what it wants
- * next is sent at once where {@link startable} lets it.
+ * The scheduler's loop. It collects the probes that the test cases want, starts those that the {@link Constraints} allow, waits for a
+ * response, and repeats until all test cases have ended.
  *
- * @param judge makes the work that judges one of them
- * @returns why it ended otherwise
+ * @param judge creates the generator of one test case
+ * @returns why the run ended early, if it did
  */
 export async function sendAll(
   session: Session,
   planned: readonly PlannedCase[],
   judge: (planned: PlannedCase) => Judging<unknown>,
-  onlooker?: Onlooker,
+  inspector?: Inspector,
 ): Promise<string | undefined> {
   const collect = collector(session, planned, judge);
-  const batches = new Batches(session);
-  const opening = new Opening();
-  const isDue = (): boolean => onlooker !== undefined && isQuiet(session) && onlooker.isDue(batches.isIdle);
-  let isHeld = false;
+  const pending = new PendingProbes(session);
+  const constraints = new Constraints();
+  const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);
+  // After an interruption all probes start at once, and are recorded as skipped.
+  const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] =>
+    wanted.length === 0 || session.signal.aborted ? wanted : constraints.startable(wanted, pending.activity());
+  let wasAnyHeldBack = false;
   let maxRounds = MAX_ROUNDS;
   for (;;) {
-    const fromMs = performance.now();
-    const open = batches.without(collect(!batches.isEmpty && !isHeld));
-    if (open.length === 0 && batches.isEmpty) return undefined;
-    session.waits.want(open);
-    if (isDue() && (open.length > 0 || !batches.isIdle)) {
-      const reason = onlooker?.look(batches.isIdle);
+    const passStartMs = performance.now();
+    const wanted = pending.exclude(collect(!pending.isEmpty && !wasAnyHeldBack));
+    if (wanted.length === 0 && pending.isEmpty) return undefined;
+    session.waits.want(wanted);
+    if (isInspectionDue() && (wanted.length > 0 || !pending.isIdle)) {
+      const reason = inspector?.inspect(pending.isIdle);
       if (reason !== undefined) {
-        await batches.end();
+        await pending.waitForAll();
         return reason;
       }
-      // Connections that were closed meanwhile must leave the pool first.
-      await nextTurn();
-      // Responses may have come meanwhile, and the last batch may have ended.
-      isHeld = true;
+      // Connections that were closed during the inspection must leave the pool first.
+      await yieldToEventLoop();
+      // Responses may have arrived meanwhile, so the next pass collects everything again.
+      wasAnyHeldBack = true;
       continue;
     }
-    const next = open.length === 0 ? open : nextOf(session, open, batches, opening);
-    isHeld = next.length < open.length;
+    const next = startable(wanted);
+    wasAnyHeldBack = next.length < wanted.length;
     if (next.length > 0) {
-      if (batches.isNewRound) {
+      if (pending.hasRoundEnded) {
         // A spec has a fixed number of steps and polls, so its rounds need no limit.
         if (next.some(({ step }) => step !== undefined)) maxRounds++;
         if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;
       }
       session.waits.begin(next);
-      batches.begin(next);
+      pending.start(next);
     }
-    await batches.change(SHARE_OF_TIME * (performance.now() - fromMs), isDue);
+    await pending.waitForChange(REST_FACTOR * (performance.now() - passStartMs), isInspectionDue);
   }
 }

@@ -16,9 +16,9 @@ const chat = (node: string, nth: number, atOnce?: true): HttpRequest => ({
 const sent = (atOnce?: true) => [chat('a', 1, atOnce), chat('a', 2, atOnce), chat('b', 1, atOnce), chat('b', 2, atOnce)];
 const keysOf = (requests: readonly HttpRequest[]) => inSendingOrder(requests).map(({ key }) => key);
 
-test('no place keeps the others waiting', () => expect(keysOf(sent())).toEqual(['a 1', 'b 1', 'a 2', 'b 2']));
+test('requests are ordered round-robin by target', () => expect(keysOf(sent())).toEqual(['a 1', 'b 1', 'a 2', 'b 2']));
 
-test('chats that are to meet on their node are sent together, whatever order they come in', () => {
+test('concurrent chats to one node are sent together, whatever order they come in', () => {
   const [a1, a2, b1, b2] = sent(true);
   expect(keysOf([a1, b1, a2, b2].flatMap((one) => one ?? []))).toEqual(['a 1', 'a 2', 'b 1', 'b 2']);
 });

@@ -4,89 +4,89 @@ import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } fr
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
 import { safeOutcome } from '../transports/safe-outcome.js';
-import { interrupted, sendHttp, sendNow } from '../transports/send-http.js';
+import { interrupted, sendHttp, sendNow, skippedAsUnhealthy } from '../transports/send-http.js';
 import { readStore } from '../transports/send-store.js';
 import { sendTls } from '../transports/send-tls.js';
 import { runBrackets } from '../transports/sequences/bracket.js';
 import { bracketGroups } from '../transports/sequences/bracket-groups.js';
 import { runConvergence } from '../transports/sequences/convergence.js';
 import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-write.js';
-import { inLanes } from './lanes.js';
 import { forbiddenEffect } from './permissions.js';
 
-/** Everything but series of requests. */
-type Plain = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;
+/** A probe that is one request. Brackets and convergences are sequences of requests. */
+type SingleRequest = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;
 
 const isConvergence = (request: ProbeRequest): request is ConvergenceRequest => request.kind === 'convergence';
 
-const isPlain = (request: ProbeRequest): request is Plain => request.kind !== 'bracket' && request.kind !== 'convergence';
+const isSingleRequest = (request: ProbeRequest): request is SingleRequest => request.kind !== 'bracket' && request.kind !== 'convergence';
 
 const isBracket = (request: ProbeRequest): request is BracketRequest => request.kind === 'bracket';
 
-/** First one of every place, then the second of every place: no place keeps the others waiting. */
-export function interleave<T>(items: readonly T[], placeOf: (item: T) => string): readonly T[] {
-  const nth = new Map<string, number>();
+/** Orders items round-robin: the first of every target, then the second of every target, and so on. */
+function interleave<T>(items: readonly T[], targetOf: (item: T) => string): readonly T[] {
+  const counts = new Map<string, number>();
   const ranked = items.map((item) => {
-    const place = placeOf(item);
-    const rank = nth.get(place) ?? 0;
-    nth.set(place, rank + 1);
+    const target = targetOf(item);
+    const rank = counts.get(target) ?? 0;
+    counts.set(target, rank + 1);
     return { item, rank };
   });
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
 }
 
-const meetsOthers = (request: Plain): boolean => request.kind === 'http' && request.chat?.atOnce === true;
+const isConcurrentChat = (request: SingleRequest): boolean => request.kind === 'http' && request.chat?.atOnce === true;
 
-const placeName = (request: Plain): string => ('to' in request ? destinationName(request.to) : request.kind);
+const targetOf = (request: SingleRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
 /**
- * The places abreast, but chats that are to meet on their node one node after the other: where only so many are sent at once, those of other nodes
- * would part them.
+ * Orders requests round-robin by target, so that no target delays the others. Chats that must overlap on their node stay together:
+ * under the concurrency limit, chats to other nodes would otherwise separate them.
  */
-export function inSendingOrder(requests: readonly Plain[]): readonly Plain[] {
-  const [meeting, others] = partition(requests, meetsOthers);
-  return [...interleave(others, placeName), ...Object.values(groupBy(meeting, placeName)).flat()];
+export function inSendingOrder(requests: readonly SingleRequest[]): readonly SingleRequest[] {
+  const [concurrentChats, others] = partition(requests, isConcurrentChat);
+  return [...interleave(others, targetOf), ...Object.values(groupBy(concurrentChats, targetOf)).flat()];
 }
 
-async function sendOne(session: Session, request: Plain): Promise<void> {
+async function sendOne(session: Session, request: SingleRequest): Promise<void> {
   if ('pauseMs' in request && request.pauseMs !== undefined) await pause(request.pauseMs, session.signal);
   if (request.kind === 'http') {
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
-    const spared = session.slowPlaces.spared(request);
-    if (spared === undefined) await sendHttp(session, request);
-    else session.observe(request, spared, session.now());
+    const skipped = skippedAsUnhealthy(session, request);
+    if (skipped === undefined) await sendHttp(session, request);
+    else session.observe(request, skipped, session.now());
     return;
   }
   if (request.kind === 'tls') return sendTls(session, request);
   const fromMs = session.now();
-  const instead = interrupted(session) ?? forbiddenEffect(request, session.cluster.allow);
-  session.observe(request, instead ?? (await safeOutcome(() => readStore(session, request))), fromMs);
+  const skipped = interrupted(session) ?? forbiddenEffect(request, session.cluster.allow);
+  session.observe(request, skipped ?? (await safeOutcome(() => readStore(session, request))), fromMs);
 }
 
+const needsNoLock = (request: SingleRequest): request is HttpRequest =>
+  request.kind === 'http' &&
+  !request.inTurn &&
+  request.pauseMs === undefined &&
+  request.chat === undefined &&
+  request.health !== true &&
+  request.step?.isTimed !== true &&
+  !isSpecWrite(request);
+
 /**
- * Asks requests of one phase, all at once as far as locks and limits let them. A request that is also the stimulus of a bracket
- * among them is left to the bracket: it shares that answer (or is asked in the next round, should the bracket come to nothing).
+ * Sends probes concurrently, as far as locks and limits allow, and records their outcomes. If a bracket of the batch contains one of the
+ * requests as a stimulus, only the bracket sends it. Should the bracket be skipped, the scheduler starts that request later.
  */
 export async function runBatch(session: Session, requests: readonly ProbeRequest[]): Promise<void> {
   const brackets = requests.filter(isBracket);
   const stimuli = new Set(brackets.flatMap((bracket) => bracket.stimuli.map(({ key }) => key)));
-  const plain = requests.filter(isPlain).filter((request) => !stimuli.has(request.key));
-  const isFree = (request: Plain): request is HttpRequest =>
-    request.kind === 'http' &&
-    !request.inTurn &&
-    request.pauseMs === undefined &&
-    request.chat === undefined &&
-    request.health !== true &&
-    request.step?.isTimed !== true &&
-    !isSpecWrite(request);
-  const free = plain.filter(isFree);
-  const others = plain.filter((request) => !isFree(request));
+  const singleRequests = requests.filter(isSingleRequest).filter((request) => !stimuli.has(request.key));
+  const lockFree = singleRequests.filter(needsNoLock);
+  const others = singleRequests.filter((request) => !needsNoLock(request));
   await Promise.all([
     ...bracketGroups(brackets).map((group) => session.finishBeforeClose(runBrackets(session, group))),
     ...requests.filter(isConvergence).map((request) => session.finishBeforeClose(runConvergence(session, request))),
-    // All at once: one that waits for a lock or its turn must not keep those behind it waiting.
+    // These all start at once, because a request that waits for a lock must not delay those behind it.
     ...inSendingOrder(others).map((request) => sendOne(session, request)),
-    inLanes(free, placeName, session.capacity, (request) => sendNow(session, request)),
+    session.concurrency.forEach(lockFree, targetOf, (request) => sendNow(session, request)),
   ]);
   await session.backlog.empty();
 }

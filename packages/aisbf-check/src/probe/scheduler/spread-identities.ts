@@ -4,55 +4,55 @@ import type { TestCase } from '../../model/test-case.js';
 import type { PlannedCase } from './collect-probes.js';
 
 /** Up to this size every identity calls its routes on every node, whatever the budget is. */
-const ALWAYS_WHOLE = { node: 3, identity: 3, route: 6 } as const;
+const SMALL_CLUSTER = { node: 3, identity: 3, route: 6 } as const;
 
-/** In a healthy run the other checks send about as many completions as those of routes (docs/internals/figures.md). */
+/** In a healthy run, the tests of routes send about half of all completions. */
 const SHARE_OF_ROUTES = 0.5;
 
-const chatOf = ({ node = '', identity = '', route = '' }: TestCase): string => [node, identity, route].join(' ');
+const chatKey = ({ node = '', identity = '', route = '' }: TestCase): string => [node, identity, route].join(' ');
 
 const isSmall = (chats: readonly TestCase[]): boolean =>
-  (['node', 'identity', 'route'] as const).every((name) => uniqBy(chats, (chat) => chat[name]).length <= ALWAYS_WHOLE[name]);
+  (['node', 'identity', 'route'] as const).every((name) => uniqBy(chats, (chat) => chat[name]).length <= SMALL_CLUSTER[name]);
 
 /**
- * For each route on each node one identity: one that called this route on the fewest nodes so far, and among those one that called the fewest
- * routes on this node. So each identity meets each of its routes, and each node, as soon as there are enough of them.
+ * Picks one identity for each pair of node and route: the one that has called this route least often, and on a tie the one that has called
+ * this node least often. With enough pairs, each identity thus calls each of its routes and each node.
  */
 export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readonly T[] {
   const calls = new Map<string, number>();
-  const placesOf = ({ node, identity, route }: TestCase): readonly string[] => [`route ${route} ${identity}`, `node ${node} ${identity}`];
-  return Object.values(groupBy(chats, ({ node, route }) => `${node} ${route}`)).flatMap((ways) => {
-    const [fewest] = sortBy(
-      ways,
-      [0, 1].map((at) => (way: TestCase) => calls.get(placesOf(way)[at] ?? '') ?? 0),
-    );
-    for (const place of fewest === undefined ? [] : placesOf(fewest)) calls.set(place, (calls.get(place) ?? 0) + 1);
-    return fewest ?? [];
+  const routeKey = ({ route, identity }: TestCase): string => `route ${route} ${identity}`;
+  const nodeKey = ({ node, identity }: TestCase): string => `node ${node} ${identity}`;
+  const callsOf = (key: string): number => calls.get(key) ?? 0;
+  return Object.values(groupBy(chats, ({ node, route }) => `${node} ${route}`)).flatMap((candidates) => {
+    const [chosen] = sortBy(candidates, [(chat) => callsOf(routeKey(chat)), (chat) => callsOf(nodeKey(chat))]);
+    if (chosen === undefined) return [];
+    for (const key of [routeKey(chosen), nodeKey(chosen)]) calls.set(key, callsOf(key) + 1);
+    return [chosen];
   });
 }
 
 interface Spread {
   readonly cells: readonly PlannedCase[];
-  /** A budget with which nothing is left out. */
+  /** The completion budget at which no test case is dropped. */
   readonly completionsForAll: number;
 }
 
 /**
- * The test cases without some chats, where all of them would take more completions than the budget has: each route is still called on each node,
- * by one identity instead of all. Through the balancer every identity calls its routes. Undefined: the budget is large enough for all.
+ * Drops chats if the completion budget cannot cover all of them. Each route is still called on each node, but by one identity instead of
+ * all. Through the balancer every identity still calls its routes. Returns undefined if nothing needs to be dropped.
  */
 export function spreadIdentities(planned: readonly PlannedCase[], { allow, budget }: Cluster): Spread | undefined {
-  const most = budget?.completions;
-  if (most === undefined || !allow.includes('spends')) return undefined;
+  const maxCompletions = budget?.completions;
+  if (maxCompletions === undefined || !allow.includes('spends')) return undefined;
   const chats = uniqBy(
     planned.flatMap(({ check, cell }) => (check.isChatOfEach === true ? cell : [])),
-    chatOf,
+    chatKey,
   );
   const direct = chats.filter(({ node }) => node !== undefined);
   const completionsForAll = Math.ceil(chats.length / SHARE_OF_ROUTES);
-  if (completionsForAll <= most || isSmall(direct)) return undefined;
-  const kept = new Set(oneIdentityEach(direct).map(chatOf));
+  if (completionsForAll <= maxCompletions || isSmall(direct)) return undefined;
+  const kept = new Set(oneIdentityEach(direct).map(chatKey));
   const isKept = ({ check, cell }: PlannedCase): boolean =>
-    check.isChatOfEach !== true || cell.node === undefined || kept.has(chatOf(cell));
+    check.isChatOfEach !== true || cell.node === undefined || kept.has(chatKey(cell));
   return { cells: planned.filter(isKept), completionsForAll };
 }

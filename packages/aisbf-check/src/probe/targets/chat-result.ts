@@ -3,21 +3,21 @@ import { readResponse } from '../../contracts/reading.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** What became of one chat, reduced to what harm is judged by. */
+/** The outcome of one chat, reduced to what decides whether further chats could harm its provider. */
 export type ChatResult =
   | {
       readonly kind: 'meaning';
       readonly code: ChatMeaning['code'];
       readonly reachedProvider: boolean;
       readonly status: number;
-      /** It took longer than its routes accept. */
+      /** The chat exceeded the latency limit of its routes. */
       readonly late?: boolean;
-      /** A rotation's first choice failed, and another member answered. */
+      /** The rotation's first choice failed, and another member responded. */
       readonly failedOver?: boolean;
     }
   | { readonly kind: 'unanswered'; readonly class: ErrorClass };
 
-/** The connection was never made, so no provider can have been asked. */
+/** After these errors no connection existed, so no provider was called. */
 export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'refused',
   'connect-timeout',
@@ -28,23 +28,23 @@ export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'observer',
 ]);
 
-/** The result of an outcome, undefined for one that was not sent. `late`: it took longer than its routes accept. */
+/** Returns undefined for a chat that was not sent. `late` says that it exceeded the latency limit of its routes. */
 export function chatResultOf(request: HttpRequest, outcome: Outcome, late = false): ChatResult | undefined {
   if (outcome.kind === 'withheld') return undefined;
   if (outcome.kind === 'unanswered') return { kind: 'unanswered', class: outcome.class };
-  const { status, meaning: meant } = readResponse(request, outcome);
+  const { status, meaning } = readResponse(request, outcome);
   if (status === undefined) return undefined;
   return {
     kind: 'meaning',
     // A node counts an empty completion as a success, so further chats cannot start a cooldown.
-    code: meant.isEmpty === true ? 'completed' : meant.code,
-    reachedProvider: meant.reachedProvider,
+    code: meaning.isEmpty === true ? 'completed' : meaning.code,
+    reachedProvider: meaning.reachedProvider,
     status,
     ...(late ? { late } : {}),
-    ...(meant.failedOver === true ? { failedOver: true } : {}),
+    ...(meaning.failedOver === true ? { failedOver: true } : {}),
   };
 }
 
-/** The answer was right, and came too late. */
+/** Returns true if the response was correct but exceeded the latency limit. */
 export const isLateCompletion = (result: ChatResult): boolean =>
   result.kind === 'meaning' && result.code === 'completed' && result.late === true;

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
+import { clusterOf } from '../../../testing/probe/clusters.js';
 import { chat, get, lookedAtTwice, node } from '../../../testing/probe/requests.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { InFlight } from './in-flight.js';
+import { TargetHealth } from './target-health.js';
 
-/** What a run may do so long after it sent the request, where earlier reads of node `a` took that long. */
+/** Returns the state so long after the request was sent, given the durations of earlier reads of node `a`. */
 function stateAfter(request: HttpRequest, waitedMs: number, earlierMs: readonly number[] = []) {
   let nowMs = 0;
-  const inFlight = new InFlight({ overdueAfterMs: () => 0 }, () => nowMs);
+  const inFlight = new InFlight(new TargetHealth(clusterOf([])), () => nowMs);
   for (const tookMs of earlierMs) {
     const earlier = get(node('a'), '/earlier');
     inFlight.begin(earlier);
@@ -18,7 +20,7 @@ function stateAfter(request: HttpRequest, waitedMs: number, earlierMs: readonly 
   return { isQuiet: inFlight.isQuiet, waiting: inFlight.waiting };
 }
 
-test('a read may be disturbed once it has waited long, or if its node was slow last time', () => {
+test('the process may pause during a read that has waited long, or whose node was slow last time', () => {
   const read = get(node('a'), '/');
   expect(stateAfter(read, 499).isQuiet).toBe(false);
   expect(stateAfter(read, 500)).toEqual({ isQuiet: true, waiting: 'long' });
@@ -27,7 +29,7 @@ test('a read may be disturbed once it has waited long, or if its node was slow l
   expect(stateAfter(get(node('b'), '/'), 0, [300]).isQuiet).toBe(false);
 });
 
-test('a chat may be disturbed only after its limit', () => {
+test('the process may pause during a chat only after its latency limit', () => {
   const limited = lookedAtTwice(node('a'), ['alpha'], 1, 3000);
   expect(stateAfter(limited, 2999, [300]).isQuiet).toBe(false);
   expect(stateAfter(limited, 3000).isQuiet).toBe(true);

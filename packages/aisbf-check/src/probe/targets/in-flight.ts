@@ -1,103 +1,90 @@
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
-import { SLOW_MS } from '../../patterns/slowness.js';
 import type { Waiting } from '../interim.js';
-import type { Patience } from './target-health.js';
+import type { TargetHealth } from './target-health.js';
 
-/** A request that has waited so long is slow anyway: a short stand-still of this process changes nothing of what it shows. */
+/** Once a read has waited this long, a short pause of this process no longer changes what it shows. */
 const LONG_WAIT_MS = 500;
 
-const isWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
-const chatOf = (request: ProbeRequest) => (request.kind === 'http' ? request.chat : undefined);
-const placeOf = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
+/** This probe collects the measurements of the Redis watch. It only sleeps, and waits for no response. */
+const isRedisWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
 
-/** Which requests under way are slow anyway, by how long they have waited and by the last response of their place. */
-export class SlowRequests {
-  readonly #slowPlaces = new Set<string>();
-
-  ended(request: ProbeRequest, tookMs: number): void {
-    if (chatOf(request) !== undefined || isWatch(request)) return;
-    if (tookMs >= SLOW_MS) this.#slowPlaces.add(placeOf(request));
-    else if (this.#slowPlaces.size > 0) this.#slowPlaces.delete(placeOf(request));
-  }
-
-  /** After how many milliseconds of waiting it is. A chat is timed against the limits of its routes, and a stream piece by piece. */
-  slowAfterMs(request: ProbeRequest): number {
-    const chat = chatOf(request);
-    if (chat !== undefined) return (chat.stream ? undefined : chat.lateAfterMs) ?? Number.POSITIVE_INFINITY;
-    return isWatch(request) || this.#slowPlaces.has(placeOf(request)) ? 0 : LONG_WAIT_MS;
-  }
+/** Returns how long a request must have waited before this process may pause without distorting its measurement. */
+export function safeToPauseAfterMs(request: ProbeRequest, health: TargetHealth): number {
+  const chat = request.kind === 'http' ? request.chat : undefined;
+  // A chat is timed against its latency limit, and a stream chunk by chunk.
+  if (chat !== undefined) return (chat.stream ? undefined : chat.lateAfterMs) ?? Number.POSITIVE_INFINITY;
+  return isRedisWatch(request) || health.wasLastReadSlow(request) ? 0 : LONG_WAIT_MS;
 }
 
-/** What slow requests, with the moments at which they were sent, do to a run. The watch of Redis only waits for its time. */
+/** Summarises how long requests have been waiting, given each with the time when it was sent. */
 export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], nowMs: number): Waiting | undefined {
-  const waitedMs = sent.flatMap(([request, sinceMs]) => (isWatch(request) ? [] : nowMs - sinceMs));
+  const waitedMs = sent.flatMap(([request, sentMs]) => (isRedisWatch(request) ? [] : nowMs - sentMs));
   if (waitedMs.length === 0) return undefined;
   return waitedMs.every((ms) => ms >= LONG_WAIT_MS) ? 'long' : 'flowing';
 }
 
-/** Requests that were sent and have no response yet, and which of them keep others waiting for nothing. */
+/** Tracks the HTTP requests and store reads that were sent and have no response yet, each with the time when it was sent. */
 export class InFlight {
-  readonly #sinceMs = new Map<HttpRequest, number>();
-  readonly #readsSinceMs = new Map<ReadRequest, number>();
-  readonly #slowRequests = new SlowRequests();
+  readonly #httpRequests = new Map<HttpRequest, number>();
+  readonly #storeReads = new Map<ReadRequest, number>();
 
   constructor(
-    readonly patience: Pick<Patience, 'overdueAfterMs'>,
+    readonly health: TargetHealth,
     readonly now: () => number,
   ) {}
 
   begin(request: HttpRequest): void {
-    this.#sinceMs.set(request, this.now());
+    this.#httpRequests.set(request, this.now());
   }
 
   end(request: HttpRequest): void {
-    this.#ended(this.#sinceMs, request);
+    this.#remove(this.#httpRequests, request);
   }
 
-  /** Notes a read of a store for as long as it takes. */
-  async reading<T>(request: ReadRequest, outcome: Promise<T>): Promise<T> {
-    this.#readsSinceMs.set(request, this.now());
+  /** Tracks a store read until its outcome arrives. */
+  async trackStoreRead<T>(request: ReadRequest, outcome: Promise<T>): Promise<T> {
+    this.#storeReads.set(request, this.now());
     try {
       return await outcome;
     } finally {
-      this.#ended(this.#readsSinceMs, request);
+      this.#remove(this.#storeReads, request);
     }
   }
 
-  #ended<T extends ProbeRequest>(sent: Map<T, number>, request: T): void {
-    const now = this.now();
-    this.#slowRequests.ended(request, now - (sent.get(request) ?? now));
+  #remove<T extends ProbeRequest>(sent: Map<T, number>, request: T): void {
+    const nowMs = this.now();
+    this.health.recordDuration(request, nowMs - (sent.get(request) ?? nowMs));
     sent.delete(request);
   }
 
-  /** Those that were sent at least so many milliseconds ago. */
+  /** Returns the requests that were sent at least `ms` ago. */
   waitingFor(ms: number): readonly ProbeRequest[] {
-    const latest = this.now() - ms;
-    return [...this.#sinceMs, ...this.#readsSinceMs].filter(([, since]) => since <= latest).map(([request]) => request);
+    const latestMs = this.now() - ms;
+    return [...this.#httpRequests, ...this.#storeReads].filter(([, sentMs]) => sentMs <= latestMs).map(([request]) => request);
   }
 
-  /** Whether this process may stand still for a moment without spoiling a measurement. */
+  /** True if this process may pause for a moment without distorting a measurement. */
   get isQuiet(): boolean {
-    const now = this.now();
-    for (const sent of [this.#sinceMs, this.#readsSinceMs])
-      for (const [request, since] of sent) if (now - since < this.#slowRequests.slowAfterMs(request)) return false;
+    const nowMs = this.now();
+    for (const sent of [this.#httpRequests, this.#storeReads])
+      for (const [request, sentMs] of sent) if (nowMs - sentMs < safeToPauseAfterMs(request, this.health)) return false;
     return true;
   }
 
   get waiting(): Waiting | undefined {
-    return waitingOf([...this.#sinceMs, ...this.#readsSinceMs], this.now());
+    return waitingOf([...this.#httpRequests, ...this.#storeReads], this.now());
   }
 
-  /** Names of places with a request that waits for longer than responses take. */
-  overduePlaces(): ReadonlySet<string> {
-    const now = this.now();
-    const overdue = [...this.#sinceMs].filter(([request, since]) => now - since >= this.patience.overdueAfterMs(request));
+  /** Returns the targets with a request that has waited far longer than responses take. */
+  overdueTargets(): ReadonlySet<string> {
+    const nowMs = this.now();
+    const overdue = [...this.#httpRequests].filter(([request, sentMs]) => nowMs - sentMs >= this.health.overdueAfterMs(request));
     return new Set(overdue.map(([{ to }]) => destinationName(to)));
   }
 
-  /** Names of places with a request of which the order of arrival is looked at: another one between them would change it. */
-  orderedPlaces(): ReadonlySet<string> {
-    return new Set([...this.#sinceMs.keys()].filter(({ inTurn }) => inTurn === true).map(({ to }) => destinationName(to)));
+  /** Returns the targets with a request whose order of arrival is evaluated. Another request in between would change that order. */
+  orderedTargets(): ReadonlySet<string> {
+    return new Set([...this.#httpRequests.keys()].filter(({ inTurn }) => inTurn === true).map(({ to }) => destinationName(to)));
   }
 }

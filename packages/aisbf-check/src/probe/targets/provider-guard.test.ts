@@ -15,15 +15,15 @@ function afterHang(cacheGone: Outcome | undefined, request = chat(node('n1'), 'd
   return ledger;
 }
 
-describe('while the declared Redis is not reached', () => {
-  it('one chat that hangs on a node is enough: no other waits there, over whatever provider', () => {
+describe('while the declared Redis is unreachable', () => {
+  it('one chat that hangs on a node stops all other chats to that node', () => {
     expect(afterHang(GONE).forbids(other, ['n1'])).toBe(
       'Redis is unreachable, and a request that needs it hung on n1 before: one is enough to know',
     );
     expect(afterHang(GONE).forbids(chat(node('n2'), 'direct', ['beta'], 2), ['n2'])).toBeUndefined();
   });
 
-  it('a listing of models that hangs is enough as well, and is not sent a second time', () => {
+  it('a model listing that hangs has the same effect, and is not sent again', () => {
     const models: HttpRequest = { ...get(node('n1'), '/api/models'), needsCache: true };
     const ledger = afterHang(GONE, models);
     expect(ledger.forbids(other, ['n1'])).toContain('hung on n1 before');
@@ -31,26 +31,26 @@ describe('while the declared Redis is not reached', () => {
     expect(ledger.forbids(get(node('n1'), '/version'), ['n1'])).toBeUndefined();
   });
 
-  it('a page that needs no Redis says nothing by hanging', () => {
+  it('a hanging page that needs no Redis stops nothing', () => {
     expect(afterHang(GONE, get(node('n1'), '/')).forbids(other, ['n1'])).toBeUndefined();
   });
 
-  it('a chat through the balancer that hangs says it of no node', () => {
+  it('a hanging chat through the balancer stops nothing', () => {
     expect(afterHang(GONE, other, ['n1', 'n2']).forbids(other, ['n1'])).toBeUndefined();
   });
 
-  it('a node that was not slow is probed on', () => {
+  it('a node on which nothing hung is still probed', () => {
     const ledger = new HarmLedger(false);
     ledger.cacheGone = GONE;
     expect(ledger.forbids(other, ['n1'])).toBeUndefined();
   });
 });
 
-it('with Redis a chat that hangs is that provider’s alone', () => {
+it('while Redis is reachable, a hanging chat does not stop other providers', () => {
   expect(afterHang(undefined).forbids(other, ['n1'])).toBeUndefined();
 });
 
-it('Redis that comes back is Redis again', () => {
+it('chats resume when Redis comes back', () => {
   const ledger = afterHang(GONE);
   ledger.cacheGone = undefined;
   expect(ledger.forbids(other, ['n1'])).toBeUndefined();

@@ -15,8 +15,8 @@ export function countsAgainstProvider(result: ChatResult): boolean {
   return result.reachedProvider && result.code !== 'completed';
 }
 
-/** Made by the balancer itself. Over each of these providers a direct chat completed before, so none of them is held for it. */
-const isBalancersOwn = ({ to }: HttpRequest, result: ChatResult): boolean =>
+/** The balancer made this error itself. Each provider of the chat has completed a direct chat before, so none is blamed. */
+const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
   to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
 
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
@@ -27,47 +27,48 @@ export interface FailedCall {
   readonly provider: string;
 }
 
-interface Standing {
+/** What is known about one provider on one node. */
+interface ProviderState {
   readonly good: boolean;
   readonly why?: string;
   /**
-   * Bad for an answer that was right and too late, under that key. One may be chance: the next direct chat is let through, and where it is in time
-   * what was known before is taken up again.
+   * Set if the provider is blocked only because the chat with this key was correct but late. That may be chance, so the next direct chat
+   * is allowed. If that one is in time, the state `before` is restored.
    */
-  readonly late?: { readonly key: string; readonly before: Standing | undefined; readonly isFirst: boolean };
+  readonly late?: { readonly key: string; readonly before: ProviderState | undefined; readonly isFirst: boolean };
 }
 
 /**
- * Who failed (or was late) where, so that no provider is asked a second time by a node on which it failed: that could put it into
- * cooldown, and a late one can block the node while it is asked.
- * Places are node ids and neighbours' names; neither knows of the other. Touches nothing of the world.
+ * Protects providers from this tool. It tracks which provider failed or was late on which node, and forbids a second chat there: another
+ * failure could put the provider into cooldown, and a late provider can block the node.
+ * A target here is a node id or the name of a neighbouring cluster, and targets do not affect each other.
  */
 export class HarmLedger {
-  readonly #standings = new Map<string, Standing>();
-  readonly #answering = new Set<string>();
-  readonly #groups = new SentinelLedger();
-  /** Places that took a request for which a node needs its Redis, and never responded. */
+  readonly #states = new Map<string, ProviderState>();
+  readonly #respondingTargets = new Set<string>();
+  readonly #unknownProviders = new SentinelLedger();
+  /** Targets on which a request that needs Redis timed out. */
   readonly #hung = new Set<string>();
   #cacheGone: Outcome | undefined;
 
-  /** @param harmAllowed true: everything may be sent */
+  /** @param harmAllowed true forbids nothing */
   constructor(readonly harmAllowed: boolean) {}
 
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
     const why = 'a call failed there in an earlier attempt';
-    this.#put(provider, node, { good: false, why });
-    this.#groups.stop(provider, why);
+    this.#setState(provider, node, { good: false, why });
+    this.#unknownProviders.stop(provider, why);
   }
 
-  /** A node that answered anything counts for chats through the balancer: they may reach it. */
-  answered(place: string): void {
-    this.#answering.add(place);
+  /** Notes that a node responded, so a chat through the balancer may reach it. */
+  answered(target: string): void {
+    this.#respondingTargets.add(target);
   }
 
   /**
-   * What the declared Redis said last: undefined where it can be reached. Without it released nodes keep every chat waiting, and may answer
-   * nothing meanwhile.
+   * The last failure to reach the declared Redis, or undefined while it is reachable. Without Redis, released nodes keep every chat
+   * waiting and may serve nothing else meanwhile.
    */
   get cacheGone(): Outcome | undefined {
     return this.#cacheGone;
@@ -77,74 +78,76 @@ export class HarmLedger {
     this.#cacheGone = outcome;
   }
 
-  /** A request that got no response. */
-  unanswered(request: HttpRequest, places: readonly string[], errorClass: ErrorClass): void {
-    const [place, another] = places;
-    // Nobody can tell which of several nodes it was.
-    if (place !== undefined && another === undefined && needsCache(request) && isTimeout(errorClass)) this.#hung.add(place);
+  /** Records a request that got no response. */
+  unanswered(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
+    const [target, another] = targets;
+    // With several candidates it is unknown which node hung.
+    if (target !== undefined && another === undefined && needsCache(request) && isTimeout(errorClass)) this.#hung.add(target);
   }
 
-  /** @param places where it ended up; several when nobody can tell */
-  record(request: HttpRequest, places: readonly string[], result: ChatResult): void {
+  /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
+  record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
-    if (chat?.sentinel !== undefined) this.#groups.record(chat.sentinel, request.key, result);
-    if (!chat?.providers || isBalancersOwn(request, result)) return;
+    if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
+    if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
     if (chat.confirms !== undefined && result.kind === 'meaning' && result.code === 'completed' && !failed) this.#clear(chat.confirms);
-    // A rotation that completes may have failed over: it speaks for none of its members. So does an answer of nobody knows whom.
-    const completed = result.kind === 'meaning' && result.code === 'completed' && chat.kind === 'direct' && places.length === 1;
+    // A rotation may have failed over, so its completion clears none of its members. Neither does a completion from an unknown node.
+    const completed = result.kind === 'meaning' && result.code === 'completed' && chat.kind === 'direct' && targets.length === 1;
     if (!failed && !completed) return;
-    for (const place of places) {
+    for (const target of targets) {
       for (const provider of chat.providers) {
-        const known = this.#standing(provider, place);
+        const known = this.#stateOf(provider, target);
         if (failed) {
           const late = isLateCompletion(result) ? { late: { key: request.key, before: known, isFirst: known?.late === undefined } } : {};
-          this.#put(provider, place, { good: false, why: `${describe(result)} to ${request.key}`, ...late });
-        } else if (known === undefined || known.late !== undefined) this.#put(provider, place, known?.late?.before ?? { good: true });
+          this.#setState(provider, target, { good: false, why: `${describe(result)} to ${request.key}`, ...late });
+        } else if (known === undefined || known.late !== undefined) this.#setState(provider, target, known?.late?.before ?? { good: true });
       }
     }
   }
 
-  /** Why this request must not be sent, or undefined. Only chats and what needs the cache are ever held back. */
-  forbids(request: HttpRequest, places: readonly string[]): string | undefined {
+  /** Returns why the request must not be sent, or undefined. Only chats and requests that need Redis are ever forbidden. */
+  forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
     const { chat } = request;
     if (this.harmAllowed || !needsCache(request)) return undefined;
-    const waiting = this.#cacheGone !== undefined ? places.find((place) => this.#hung.has(place)) : undefined;
-    if (waiting !== undefined) return `Redis is unreachable, and a request that needs it hung on ${waiting} before: one is enough to know`;
+    const hungTarget = this.#cacheGone !== undefined ? targets.find((target) => this.#hung.has(target)) : undefined;
+    if (hungTarget !== undefined)
+      return `Redis is unreachable, and a request that needs it hung on ${hungTarget} before: one is enough to know`;
     if (!chat) return undefined;
-    if (chat.sentinel !== undefined) return this.#groups.forbids(chat.sentinel);
+    if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
     if (!chat.providers) return `skipped to protect providers: which of them ${request.key} may reach is unknown`;
     const throughBalancer = request.to.kind === 'balancer';
-    const needsGood = chat.kind !== 'direct' || throughBalancer || chat.stream === true;
-    for (const place of places) {
+    const needsDirectSuccess = chat.kind !== 'direct' || throughBalancer || chat.stream === true;
+    for (const target of targets) {
       for (const provider of chat.providers) {
-        const standing = this.#standing(provider, place);
-        if (standing?.late !== undefined && (standing.late.key === chat.confirms || (standing.late.isFirst && !needsGood))) continue;
-        if (standing && !standing.good) return `${provider} failed on ${place} before: ${standing.why}`;
-        if (needsGood && !standing && (!throughBalancer || this.#answering.has(place))) {
-          return `${provider} has not completed a direct chat on ${place}, and a failure within ${throughBalancer ? 'a chat through the balancer' : chat.stream ? 'a stream' : `a ${chat.kind}`} could put it into cooldown`;
+        const state = this.#stateOf(provider, target);
+        if (state?.late !== undefined && (state.late.key === chat.confirms || (state.late.isFirst && !needsDirectSuccess))) continue;
+        if (state && !state.good) return `${provider} failed on ${target} before: ${state.why}`;
+        if (needsDirectSuccess && !state && (!throughBalancer || this.#respondingTargets.has(target))) {
+          const container = throughBalancer ? 'a chat through the balancer' : chat.stream ? 'a stream' : `a ${chat.kind}`;
+          return `${provider} has not completed a direct chat on ${target}, and a failure within ${container} could put it into cooldown`;
         }
       }
     }
     return undefined;
   }
 
-  /** Being late was chance: who is held for that answer alone stands as before it. */
+  /** A repeat has shown that the late chat was chance, so every provider that it blocked returns to its earlier state. */
   #clear(lateKey: string): void {
-    for (const [key, { late }] of this.#standings) {
+    for (const [key, { late }] of this.#states) {
       if (late?.key !== lateKey) continue;
-      if (late.before === undefined) this.#standings.delete(key);
-      else this.#standings.set(key, late.before);
+      if (late.before === undefined) this.#states.delete(key);
+      else this.#states.set(key, late.before);
     }
   }
 
-  #put(provider: string, place: string, standing: Standing): void {
-    this.#standings.set(standingKey(provider, place), standing);
+  #setState(provider: string, target: string, state: ProviderState): void {
+    this.#states.set(stateKey(provider, target), state);
   }
 
-  #standing(provider: string, place: string): Standing | undefined {
-    return this.#standings.get(standingKey(provider, place));
+  #stateOf(provider: string, target: string): ProviderState | undefined {
+    return this.#states.get(stateKey(provider, target));
   }
 }
 
-const standingKey = (provider: string, place: string): string => JSON.stringify([place, provider]);
+const stateKey = (provider: string, target: string): string => JSON.stringify([target, provider]);

@@ -4,7 +4,7 @@ import { Pace } from './rate-limit-pace.js';
 
 const TOO_MANY: LimitResponse = { status: 429, by: 'gateway', isCertain: true, retryAfterMs: undefined };
 
-/** Sends 80 requests on a simulated clock. @returns how many were refused for good */
+/** Sends 80 requests on a simulated clock, and returns how many were finally rejected. */
 function refusedBy(admits: (nowMs: number) => boolean, limit = TOO_MANY): number {
   let pace: Pace | undefined;
   let [nowMs, admitted, refused] = [0, 0, 0];
@@ -56,11 +56,11 @@ it.each([
 it.each([
   ['4 a second after 8', bucket(8, 4)],
   ['30 an hour', window(30, 3_600_000)],
-])('the refusals of a limit of %s stand', (_, admits) => {
+])('rejections by a limit of %s become the result', (_, admits) => {
   expect(refusedBy(admits)).toBeGreaterThan(40);
 });
 
-it('a 503 that comes at any pace stands', () => {
+it('a 503 that comes at any pace becomes the result', () => {
   let sent = 0;
   expect(refusedBy(() => ++sent < 20 || sent % 4 > 0, { ...TOO_MANY, status: 503, isCertain: false })).toBeGreaterThan(5);
 });

@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 
 /** A request behind a pending chat checks this often whether that chat has ended. */
-const POLL_MS = 500;
+const RECHECK_MS = 500;
 
 interface SlowChat {
   readonly request: HttpRequest;
@@ -59,7 +59,7 @@ export class SlowChats {
     );
     return chatsAhead.reduce((longestMs, { end, limitMs: chatLimitMs }) => {
       // Requests with equal limits on a node that hangs must not extend each other.
-      if (end === undefined) return chatLimitMs > limitMs ? Math.max(longestMs, POLL_MS) : longestMs;
+      if (end === undefined) return chatLimitMs > limitMs ? Math.max(longestMs, RECHECK_MS) : longestMs;
       return end.isAnswered ? Math.max(longestMs, end.atMs + limitMs - now) : longestMs;
     }, 0);
   }

@@ -1,122 +1,224 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
-import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
-import type { ReachLedger } from './reach.js';
+import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
+import { needsLookUp } from '../../patterns/series.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import { withheld } from '../scheduler/permissions.js';
+import { placesOf } from '../scheduler/required-locks.js';
+import { lookUpOutcome, lookupTargetOf, needsOnlyNode } from './database-lookups.js';
+import { ALL_CHATS, ALL_READS, endpointOf, ResponseTimes } from './response-times.js';
 
-/** So many times the slowest response are waited for. */
-const TIMES_SLOWEST = 10;
-/** Short pauses of a node, a balancer or this machine are no silence. */
-const MIN_MS = 2_000;
-/** A place that was silent before is not waited for by others. */
-const MIN_OF_SILENT_MS = 250;
-/** For paths of which little is known. */
-const MIN_OF_UNKNOWN_MS = 5_000;
-/** A place that was silent so often is known to be unhealthy: one more lost response changes nothing, so each is waited for half as long. */
-const OFTEN_SILENT = 4;
-/** A place that has stopped gets so many times the mean response: enough to see it come back. */
-const TIMES_MEAN = 3;
-/** Fewer responses say little of how slow the next may be. */
-const ENOUGH_RESPONSES = 5;
+/** A refused connection is not among these errors, because it costs no time and proves nothing about the next attempt. */
+const UNREACHABLE: ReadonlySet<ErrorClass> = new Set(['connect-timeout', 'unreachable', 'proxy']);
+/** A target that never responded is given up after this many time-outs, or after one for each of its concurrent requests. */
+const MIN_TIMEOUTS_TO_GIVE_UP = 3;
+/** A target that has responded is given up after this many time-outs in a row, of which some cannot be due to a store or provider. */
+const TIMEOUTS_IN_ROW_TO_GIVE_UP = { all: 12, ownFault: 2 } as const;
+/** After this many time-outs a target is known to be unhealthy, so its requests get even shorter ones. */
+const MANY_TIMEOUTS = 4;
+/** This many slow responses show that a target is slow for every request. More would take minutes and show the same. */
+const MIN_RESPONSES_TO_CALL_SLOW = 8;
 
-interface Responded {
-  slowestMs: number;
-  totalMs: number;
-  count: number;
+/** Shortened time-outs are at least this long, so that a short pause of a node, the balancer or this machine does not reach them. */
+const MIN_TIMEOUT_MS = { usual: 2_000, unknownEndpoint: 5_000, hangingTarget: 250 } as const;
+
+/** What the run has seen of one target. */
+class TargetState {
+  hasResponded = false;
+  timeouts = 0;
+  timeoutsInRow = 0;
+  ownFaultTimeoutsInRow = 0;
+  /** The failure to report instead of sending, once the target is given up. */
+  failure: Extract<Outcome, { kind: 'unanswered' }> | undefined;
+  hasLostChat = false;
+  chatTimeouts = 0;
+  /** Counts requests other than chats that hung since the last response. It is undefined before the first response. */
+  hangsSinceResponse: number | undefined;
+  quickestMs = Number.POSITIVE_INFINITY;
+  timedResponses = 0;
+  wasLastSlow = false;
 }
 
-const READS = 'reads';
-const CHATS = 'chats';
-
-/** A path without its query: most probes make one up, so that no cache responds. */
-const pathOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
+/** Returns the name of a probe's target: a node, the balancer, a neighbouring cluster, `sql` or `redis`. */
+const targetOf = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
 /**
- * How long headers are waited for. One hanging node behind a balancer takes every n-th request to its time-out. Where a request had no response
- * in the full time, the next to the same place need not take as long to show it: ten times the slowest response, seen anywhere in this run,
- * tells silence from slowness. A chat is waited for at least as long as its routes may take.
+ * Tracks the health of each target, so that a run over a sick cluster ends soon. It answers 3 questions: whether a request is still worth
+ * sending, how long to wait for its response, and when other probes stop waiting for it.
  */
-export class Patience {
-  readonly #responded = new Map<string, Responded>();
-  /** Places where a chat got no response within the time that its routes may take. */
-  readonly #lostChats = new Set<string>();
-  /** How many chats timed out at each place. A node may still be waiting for their provider, which is no reason to hurry its reads. */
-  readonly #chatTimeouts = new Map<string, number>();
-  /** Of places that have responded: how many requests other than chats they left waiting since. */
-  readonly #silencesInRow = new Map<string, number>();
-  /** Stores that do not respond to us: nodes wait for them in vain, so none needs to be silent first. */
-  readonly silentStores = new Set<ReadRequest['kind']>();
+export class TargetHealth {
+  readonly #targets = new Map<string, TargetState>();
+  readonly #responseTimes = new ResponseTimes();
+  readonly #hangingStores = new Set<ReadRequest['kind']>();
 
-  constructor(readonly reach: Pick<ReachLedger, 'wasSilent' | 'silencesOf'>) {}
+  constructor(readonly cluster: Cluster) {}
 
+  /** Learns from the outcome of an HTTP request. */
   record(request: HttpRequest, outcome: Outcome): void {
-    if (request.chat !== undefined && outcome.kind === 'unanswered') this.#recordLostChat(destinationName(request.to), outcome.class);
-    this.#countSilence(request, outcome);
-    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return;
-    const { headersMs, status } = outcome.answer;
-    // An error may come when a node has waited for something in vain: that is not how slow it responds.
-    if (status >= 500) return;
-    for (const kind of request.chat === undefined ? [READS, pathOf(request)] : [CHATS]) {
-      const { slowestMs, totalMs, count } = this.#of(kind);
-      this.#responded.set(kind, { slowestMs: Math.max(slowestMs, headersMs), totalMs: totalMs + headersMs, count: count + 1 });
+    const target = targetOf(request);
+    // A spec may set a short time-out or call a slow endpoint, which must not shorten the wait for other requests.
+    const isLostSpecStep = request.step !== undefined && outcome.kind === 'unanswered';
+    if (isLostSpecStep && request.step?.timeoutMs !== undefined) return;
+    // Behind a balancer, other nodes may still respond.
+    const isNode = request.to.kind === 'node';
+    this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
+    // A chat may be waiting for its provider, so its time-out says nothing about the database.
+    if ((request.chat === undefined || outcome.kind === 'answered') && needsLookUp(request, this.cluster))
+      this.recordReachability(lookupTargetOf(target), lookUpOutcome(outcome), isNode);
+    if (!isLostSpecStep) this.#recordTiming(this.#stateOf(target), request, outcome);
+  }
+
+  /** @param isOwnFault false if the request may have waited for a store or a provider behind the target */
+  recordReachability(target: string, outcome: Outcome, isOwnFault = false): void {
+    const state = this.#stateOf(target);
+    if (outcome.kind === 'answered') {
+      state.hasResponded = true;
+      state.timeoutsInRow = 0;
+      state.ownFaultTimeoutsInRow = 0;
     }
+    if (outcome.kind !== 'unanswered') return;
+    if (isTimeout(outcome.class)) {
+      state.timeouts++;
+      state.timeoutsInRow++;
+      if (isOwnFault) state.ownFaultTimeoutsInRow++;
+    }
+    const maxTimeouts = Math.max(MIN_TIMEOUTS_TO_GIVE_UP, this.cluster.limits.perNode);
+    if (UNREACHABLE.has(outcome.class) || state.timeouts >= maxTimeouts) state.failure ??= outcome;
   }
 
-  /** Milliseconds to wait for the headers of this request; undefined: the limit of the cluster file. */
+  /** Learns whether MySQL or Redis hangs. A later response clears that, because the store or this machine was only slow. */
+  recordStore(store: ReadRequest['kind'], outcome: Outcome): void {
+    if (outcome.kind === 'answered') this.#hangingStores.delete(store);
+    else if (outcome.kind === 'unanswered' && outcome.class === 'store-timeout') this.#hangingStores.add(store);
+  }
+
+  /** Notes how long the latest read of a target took, whatever its outcome. */
+  recordDuration(request: ProbeRequest, tookMs: number): void {
+    const isChat = request.kind === 'http' && request.chat !== undefined;
+    const isRedisWatch = request.kind === 'redis' && request.op.name === 'watched';
+    if (!isChat && !isRedisWatch) this.#stateOf(targetOf(request)).wasLastSlow = isSlow(tookMs, 'response');
+  }
+
+  wasLastReadSlow(request: ProbeRequest): boolean {
+    return this.#stateOf(targetOf(request)).wasLastSlow;
+  }
+
+  hasTimedOut(target: string): boolean {
+    return this.#stateOf(target).timeouts > 0;
+  }
+
+  /** Returns true if every response of the target took seconds. */
+  hasOnlySlowResponses(target: string): boolean {
+    const { timedResponses, quickestMs } = this.#stateOf(target);
+    return timedResponses >= MIN_RESPONSES_TO_CALL_SLOW && isSlow(quickestMs, 'stalledResponse');
+  }
+
+  /** Returns true if every response of the target took seconds, while another target responds many times faster. */
+  isAlwaysSlow(target: string): boolean {
+    if (!this.hasOnlySlowResponses(target)) return false;
+    const { quickestMs } = this.#stateOf(target);
+    return [...this.#targets.values()].some(
+      (other) => other.timedResponses >= MIN_RESPONSES_TO_CALL_SLOW && isSlow(quickestMs, 'stalledResponse', other.quickestMs),
+    );
+  }
+
+  /**
+   * Returns a skipped outcome for a read or chat to a target that is always slow. Writes and clean-up are always sent. So are the requests
+   * that show which nodes a balancer uses, because fewer of them would miss a node.
+   */
+  skipIfSlow({ to, chat, effect, fresh }: HttpRequest): Outcome | undefined {
+    const target = destinationName(to);
+    const isAlwaysSent = (chat === undefined && effect !== 'read') || (to.kind === 'balancer' && fresh === true);
+    if (isAlwaysSent || !this.isAlwaysSlow(target)) return undefined;
+    const seconds = (this.#stateOf(target).quickestMs / 1000).toFixed(1);
+    return withheld('known-slow', `${to.kind === 'balancer' ? 'the balancer' : target} takes ${seconds} s or more for every response`);
+  }
+
+  /** Returns the failure to report instead of sending a request whose target, or the database lookup that it needs, was given up. */
+  knownFailure(request: HttpRequest): Outcome | undefined {
+    const target = targetOf(request);
+    const targetFailure = this.knownFailureOf(target);
+    if (targetFailure !== undefined || !needsLookUp(request, this.cluster)) return targetFailure;
+    const lookupFailure = this.knownFailureOf(lookupTargetOf(target));
+    if (lookupFailure !== undefined || request.to.kind !== 'balancer') return lookupFailure;
+    const nodeFailures = placesOf(request, this.cluster).map((node) => this.knownFailureOf(lookupTargetOf(node)));
+    return nodeFailures.includes(undefined) ? undefined : nodeFailures[0];
+  }
+
+  /** Returns the failure of a target that was given up, or undefined if it is still worth probing. */
+  knownFailureOf(target: string): Outcome | undefined {
+    const { failure, hasResponded, timeoutsInRow, ownFaultTimeoutsInRow } = this.#stateOf(target);
+    const hasStopped = timeoutsInRow >= TIMEOUTS_IN_ROW_TO_GIVE_UP.all && ownFaultTimeoutsInRow >= TIMEOUTS_IN_ROW_TO_GIVE_UP.ownFault;
+    if (failure === undefined || (hasResponded && !hasStopped)) return undefined;
+    // A proxy's error already says what is unreachable and what to do.
+    return failure.class === 'proxy' ? failure : { ...failure, message: `known unreachable, not probed again: ${failure.message}` };
+  }
+
+  /**
+   * Returns a shortened time-out for the headers if the target has timed out before, or undefined for the limit of the cluster file. One
+   * hanging node behind a balancer would otherwise cost the full time-out on every nth request.
+   */
   headersTimeoutMs(request: HttpRequest): number | undefined {
-    const place = destinationName(request.to);
-    const ignored = request.chat === undefined ? (this.#chatTimeouts.get(place) ?? 0) : 0;
-    const silences = Math.max(this.reach.silencesOf(place) - ignored, this.silentStores.size > 0 ? 1 : 0);
-    if (silences === 0) return undefined;
-    if ((this.#silencesInRow.get(place) ?? 0) >= OFTEN_SILENT) return this.#limitOfStopped(request);
-    const share = silences >= OFTEN_SILENT ? 0.5 : 1;
-    if (request.chat === undefined) return this.#limitOfRead(request, share);
-    if (this.#lostChats.has(place)) return this.#limit(CHATS, MIN_MS * share);
-    // The first one shows whether chats are lost there or slow.
-    const { lateAfterMs } = request.chat;
-    const leastMs = lateAfterMs === undefined ? undefined : Math.max(MIN_MS, lateAfterMs);
-    return this.#limit(CHATS, leastMs) ?? (this.silentStores.size > 0 ? leastMs : undefined);
+    const state = this.#stateOf(targetOf(request));
+    // A node may still be waiting for the provider of a chat, which is no reason to hurry its reads.
+    const relevantTimeouts = state.timeouts - (request.chat === undefined ? state.chatTimeouts : 0);
+    // Nodes wait in vain for a store that hangs, so they need not time out first.
+    const isStoreHanging = this.#hangingStores.size > 0;
+    if (relevantTimeouts <= 0 && !isStoreHanging) return undefined;
+    if ((state.hangsSinceResponse ?? 0) >= MANY_TIMEOUTS) {
+      const minMs = request.effect === 'read' ? MIN_TIMEOUT_MS.hangingTarget : MIN_TIMEOUT_MS.usual;
+      return this.#responseTimes.shortTimeoutMs(request, minMs) ?? request.chat?.lateAfterMs;
+    }
+    const factor = relevantTimeouts >= MANY_TIMEOUTS ? 0.5 : 1;
+    if (request.chat === undefined) return this.#readTimeoutMs(request, factor);
+    if (state.hasLostChat) return this.#responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * factor);
+    // The first chat gets its whole latency limit, to show whether chats are lost there or only slow.
+    if (request.chat.lateAfterMs === undefined) return undefined;
+    const minMs = Math.max(MIN_TIMEOUT_MS.usual, request.chat.lateAfterMs);
+    return this.#responseTimes.safeTimeoutMs(ALL_CHATS, minMs) ?? (isStoreHanging ? minMs : undefined);
   }
 
-  /** Milliseconds after which a request that has no response is no longer waited for by others; a chat always is, for it may put a provider into cooldown. */
+  /** Returns after how many milliseconds other probes stop waiting for this request. They always wait for chats and writes. */
   overdueAfterMs(request: HttpRequest): number {
-    const limit = request.chat === undefined ? this.#limitOfRead(request) : undefined;
-    if (limit === undefined) return Number.POSITIVE_INFINITY;
-    return this.reach.wasSilent(destinationName(request.to)) ? MIN_OF_SILENT_MS : limit;
+    const timeoutMs = request.chat === undefined ? this.#readTimeoutMs(request) : undefined;
+    if (timeoutMs === undefined) return Number.POSITIVE_INFINITY;
+    return this.hasTimedOut(targetOf(request)) ? MIN_TIMEOUT_MS.hangingTarget : timeoutMs;
   }
 
-  #recordLostChat(place: string, errorClass: ErrorClass): void {
-    this.#lostChats.add(place);
-    if (isTimeout(errorClass)) this.#chatTimeouts.set(place, (this.#chatTimeouts.get(place) ?? 0) + 1);
-  }
-
-  #countSilence({ to, chat }: HttpRequest, outcome: Outcome): void {
-    const place = destinationName(to);
-    const inRow = this.#silencesInRow.get(place);
-    if (outcome.kind === 'answered') this.#silencesInRow.set(place, 0);
-    const isSilent = chat === undefined && outcome.kind === 'unanswered' && outcome.class === 'headers-timeout';
-    if (isSilent && inRow !== undefined) this.#silencesInRow.set(place, inRow + 1);
-  }
-
-  /** It responded until a moment and not since. That was waited for in full once; its next response ends this. */
-  #limitOfStopped(request: HttpRequest): number | undefined {
-    const kinds = request.chat === undefined ? [pathOf(request), READS] : [CHATS];
-    const known = kinds.map((kind) => this.#of(kind)).find(({ count }) => count > 0);
-    const leastMs = request.effect === 'read' ? MIN_OF_SILENT_MS : MIN_MS;
-    return known === undefined ? request.chat?.lateAfterMs : Math.max(leastMs, Math.ceil((TIMES_MEAN * known.totalMs) / known.count));
-  }
-
-  #limitOfRead(request: HttpRequest, share = 1): number | undefined {
+  #readTimeoutMs(request: HttpRequest, factor = 1): number | undefined {
     if (request.effect !== 'read') return undefined;
-    return this.#limit(pathOf(request), MIN_MS * share) ?? this.#limit(READS, MIN_OF_UNKNOWN_MS * share);
+    return (
+      this.#responseTimes.safeTimeoutMs(endpointOf(request), MIN_TIMEOUT_MS.usual * factor) ??
+      this.#responseTimes.safeTimeoutMs(ALL_READS, MIN_TIMEOUT_MS.unknownEndpoint * factor)
+    );
   }
 
-  #of(kind: string): Responded {
-    return this.#responded.get(kind) ?? { slowestMs: 0, totalMs: 0, count: 0 };
+  #recordTiming(state: TargetState, request: HttpRequest, outcome: Outcome): void {
+    const isChat = request.chat !== undefined;
+    if (outcome.kind === 'unanswered' && isChat) {
+      state.hasLostChat = true;
+      if (isTimeout(outcome.class)) state.chatTimeouts++;
+    } else if (outcome.kind === 'unanswered' && outcome.class === 'headers-timeout' && state.hangsSinceResponse !== undefined) {
+      state.hangsSinceResponse++;
+    }
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return;
+    state.hangsSinceResponse = 0;
+    const { headersMs, status } = outcome.answer;
+    // A server error may come after the node has waited for something in vain, so it is no typical response time.
+    if (status < 500) this.#responseTimes.record(request, headersMs);
+    // Requests on a new connection are left out, because connecting alone may be slow.
+    if (isChat || request.fresh === true || request.step !== undefined || request.to.kind === 'neighbour') return;
+    state.quickestMs = Math.min(state.quickestMs, headersMs);
+    state.timedResponses++;
   }
 
-  #limit(kind: string, leastMs: number | undefined): number | undefined {
-    const { slowestMs, count } = this.#of(kind);
-    return leastMs === undefined || count < ENOUGH_RESPONSES ? undefined : Math.max(leastMs, TIMES_SLOWEST * slowestMs);
+  #stateOf(target: string): TargetState {
+    const known = this.#targets.get(target);
+    if (known) return known;
+    const state = new TargetState();
+    this.#targets.set(target, state);
+    return state;
   }
 }

@@ -24,11 +24,11 @@ describe('chats over a rotation whose members are unknown', () => {
     (code) => expect(stoppedAfter(meaning(code))).toBe(true),
   );
 
-  it('end where an answer says that a member failed over', () => {
+  it('end when a response says that a member failed over', () => {
     expect(stoppedAfter(meaning('completed', { failedOver: true }))).toBe(true);
   });
 
-  it("go on after a completion, and after what is the node's own", () => {
+  it('continue after a completion, and after failures of the node itself', () => {
     expect(stoppedAfter(meaning('completed'))).toBe(false);
     expect(stoppedAfter(silent('refused'), silent('refused'), meaning('refused'), meaning('route-unknown'))).toBe(false);
   });

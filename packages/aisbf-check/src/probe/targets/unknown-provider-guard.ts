@@ -1,7 +1,7 @@
 import { type ChatResult, NEVER_SENT } from './chat-result.js';
 
-/** Failures that say what failed: a provider. */
-const PROVIDERS_OWN: ReadonlySet<string> = new Set([
+/** These failures are certainly a provider's. */
+const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
   'in-cooldown',
   'all-providers-failed',
   'upstream-failed',
@@ -9,11 +9,11 @@ const PROVIDERS_OWN: ReadonlySet<string> = new Set([
   'upstream-rate-limited',
 ]);
 
-/** Failures that may be a node's or a provider's. */
-const EITHERS: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
+/** These failures may be a node's or a provider's. */
+const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
-/** So many of them before any completion are taken for a provider's: two nodes that fail alike have that in common. */
-const MAX_DOUBTFUL = 2;
+/** This many ambiguous failures before any completion are blamed on a provider, which is what the failing nodes have in common. */
+const MAX_AMBIGUOUS_FAILURES = 2;
 
 interface Group {
   readonly completed: boolean;
@@ -21,45 +21,46 @@ interface Group {
   readonly stopped?: string;
 }
 
-const NEW: Group = { completed: false, doubtful: 0 };
+const NEW_GROUP: Group = { completed: false, doubtful: 0 };
 
 /**
- * Keeps chats whose providers are unknown from harming them. A failed member may be put into cooldown on all nodes, so a failure of a
- * provider ends the group everywhere. A node's own failure does not: the next node is asked. Touches nothing of the world.
+ * Protects the providers behind a route whose members are unknown; its chats form a group. A failing member may be put into cooldown on all
+ * nodes, so one provider failure stops the group everywhere. A node's own failure does not, and the next node is tried.
  */
 export class SentinelLedger {
   readonly #groups = new Map<string, Group>();
 
   record(name: string, key: string, result: ChatResult): void {
-    const group = this.#groups.get(name) ?? NEW;
-    if (group.stopped === undefined) this.#groups.set(name, after(group, key, result));
+    const group = this.#groups.get(name) ?? NEW_GROUP;
+    if (group.stopped === undefined) this.#groups.set(name, withResult(group, key, result));
   }
 
   stop(name: string, why: string): void {
-    this.#groups.set(name, { ...NEW, stopped: why });
+    this.#groups.set(name, { ...NEW_GROUP, stopped: why });
   }
 
-  /** Why no chat of that group may be sent any more, or undefined. */
+  /** Returns why no further chat of the group may be sent, or undefined. */
   forbids(name: string): string | undefined {
     const stopped = this.#groups.get(name)?.stopped;
     return stopped === undefined ? undefined : `the members of ${name} are unknown, and ${stopped}`;
   }
 }
 
-function after(group: Group, key: string, result: ChatResult): Group {
-  if (result.kind === 'unanswered') return NEVER_SENT.has(result.class) ? group : doubtful(group, key, `no response (${result.class})`);
+function withResult(group: Group, key: string, result: ChatResult): Group {
+  if (result.kind === 'unanswered')
+    return NEVER_SENT.has(result.class) ? group : withAmbiguousFailure(group, key, `no response (${result.class})`);
   if (result.code === 'completed') {
     return result.failedOver === true
       ? { ...group, stopped: `the response to ${key} says that one of them failed` }
       : { ...group, completed: true };
   }
-  if (PROVIDERS_OWN.has(result.code))
+  if (PROVIDER_FAILURES.has(result.code))
     return { ...group, stopped: `one of them failed: ${result.code}, status ${result.status}, to ${key}` };
-  return EITHERS.has(result.code) ? doubtful(group, key, `${result.code}, status ${result.status}`) : group;
+  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(group, key, `${result.code}, status ${result.status}`) : group;
 }
 
-function doubtful(group: Group, key: string, what: string): Group {
-  const more = { ...group, doubtful: group.doubtful + 1 };
-  if (more.completed || more.doubtful < MAX_DOUBTFUL) return more;
-  return { ...more, stopped: `${MAX_DOUBTFUL} nodes failed alike, which a provider may have caused: ${what}, to ${key}` };
+function withAmbiguousFailure(group: Group, key: string, failure: string): Group {
+  const updated = { ...group, doubtful: group.doubtful + 1 };
+  if (updated.completed || updated.doubtful < MAX_AMBIGUOUS_FAILURES) return updated;
+  return { ...updated, stopped: `${MAX_AMBIGUOUS_FAILURES} nodes failed alike, which a provider may have caused: ${failure}, to ${key}` };
 }

@@ -4,76 +4,79 @@ import type { Outcome } from '../../model/observation.js';
 import { pathRoot } from '../../model/path-root.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** As the OpenAI client for Python names itself. */
-const APPLICATION = 'OpenAI/Python 1.51.0';
+/** The User-Agent of the OpenAI client for Python. */
+const CLIENT_USER_AGENT = 'OpenAI/Python 1.51.0';
 
-/** Statuses of firewall rules. */
-const REFUSALS: readonly number[] = [400, 401, 403, 404, 406, 418, 451];
+/** Firewall rules respond with these statuses. */
+const FIREWALL_STATUSES: readonly number[] = [400, 401, 403, 404, 406, 418, 451];
 
-/** After the refusal: who sends each control. No failure of every second or third request gives this order. */
-const CONTROLS = [APPLICATION, APPLICATION, undefined, undefined, APPLICATION] as const;
+/** The User-Agents of the control requests, in order; undefined is ours. A failure of every 2nd or 3rd request cannot produce this pattern. */
+const CONTROL_USER_AGENTS = [CLIENT_USER_AGENT, CLIENT_USER_AGENT, undefined, undefined, CLIENT_USER_AGENT] as const;
 
-/** Sends a control; `userAgent` undefined: our own. */
+/** Sends a control request. An undefined `userAgent` means ours. */
 type SendControl = (request: HttpRequest, userAgent: string | undefined) => Promise<Outcome>;
 
 const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
 
 function isRefused(request: HttpRequest, outcome: Outcome): boolean {
   const reading = readResponse(request, outcome);
-  return REFUSALS.includes(reading.status ?? 0) && reading.isFromGateway;
+  return FIREWALL_STATUSES.includes(reading.status ?? 0) && reading.isFromGateway;
 }
 
-/** Rules of a firewall often hold for some paths or methods only. */
+/** Firewall rules often apply only to some paths or methods. */
 const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationName(to)} ${method} ${pathRoot(path)}`;
 
-/** The same without an effect: a chat without content reaches no provider. */
+/** Returns a copy of the request that has no side effect. A chat with an empty body reaches no provider. */
 function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect }: HttpRequest): HttpRequest | undefined {
   if (chat === undefined && effect !== 'read') return undefined;
   return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...(method === 'POST' ? { body: {} } : {}) };
 }
 
 async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Promise<boolean> {
-  for (const userAgent of CONTROLS) {
+  for (const userAgent of CONTROL_USER_AGENTS) {
     const outcome = await send(control, userAgent);
     const isAdmitted = outcome.kind === 'answered' && !isRefused(control, outcome);
-    if (isAdmitted !== (userAgent === APPLICATION)) return false;
+    if (isAdmitted !== (userAgent === CLIENT_USER_AGENT)) return false;
   }
   return true;
 }
 
-/** Finds places that admit only the User-Agents of applications. Where ours was admitted before, a refusal is a ban, and it stands. */
+/**
+ * Detects targets whose firewall rejects the User-Agent of aisbf-check, and switches to that of a common client for them. If a target
+ * accepted ours earlier in the run, its rejection is a ban and stays the result.
+ */
 export class UserAgents {
-  readonly #admitting = new Set<string>();
+  readonly #acceptingScopes = new Set<string>();
   readonly #trials = new Map<string, Promise<boolean>>();
-  readonly #forApplications = new Set<string>();
-  #mayTryDrops = true;
+  readonly #switchedTargets = new Set<string>();
+  #areDropsSuspect = true;
 
   constructor(readonly send: SendControl) {}
 
-  /** Undefined: our own. */
+  /** Returns the User-Agent to send to the request's target, or undefined for ours. */
   of({ to }: HttpRequest): string | undefined {
-    return this.#forApplications.has(destinationName(to)) ? APPLICATION : undefined;
+    return this.#switchedTargets.has(destinationName(to)) ? CLIENT_USER_AGENT : undefined;
   }
 
-  /** Notes what a request with our own User-Agent got. @returns whether the User-Agent may be the reason */
+  /** Records the outcome of a request with our User-Agent. Returns true if the User-Agent may be why it failed. */
   isSuspect(request: HttpRequest, outcome: Outcome): boolean {
-    // A balancer may close the connection in place of a refusal (nginx: 444). If nodes do, too, it is the network or a ban.
-    if (isDropped(outcome) && request.to.kind !== 'balancer') this.#mayTryDrops = false;
+    // A balancer may reject by closing the connection (nginx: 444). If nodes close it too, the cause is the network or a ban.
+    if (isDropped(outcome) && request.to.kind !== 'balancer') this.#areDropsSuspect = false;
     const scope = scopeOf(request);
-    if (this.#admitting.has(scope)) return false;
-    if (isDropped(outcome)) return this.#mayTryDrops && request.effect === 'read';
+    if (this.#acceptingScopes.has(scope)) return false;
+    if (isDropped(outcome)) return this.#areDropsSuspect && request.effect === 'read';
     if (isRefused(request, outcome)) return true;
-    if (outcome.kind === 'answered') this.#admitting.add(scope);
+    if (outcome.kind === 'answered') this.#acceptingScopes.add(scope);
     return false;
   }
 
-  /** Sends controls, once for such requests. @returns whether the place gets an application's User-Agent from now on */
+  /** Sends the control requests, once for each scope. Returns true if the target gets the client's User-Agent from now on. */
   async tryApplication(request: HttpRequest): Promise<boolean> {
     const control = controlFor(request);
     if (control !== undefined && this.of(request) === undefined) {
       const trial = this.#trials.get(scopeOf(request)) ?? dependsOnUserAgent(control, this.send);
       this.#trials.set(scopeOf(request), trial);
-      if (await trial) this.#forApplications.add(destinationName(request.to));
+      if (await trial) this.#switchedTargets.add(destinationName(request.to));
     }
     return this.of(request) !== undefined;
   }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Waits, or until the run is interrupted: what comes next finds that out for itself. */
+/** Sleeps for `ms`. If the signal aborts it returns early without throwing, so the caller must check the signal. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
   await sleep(ms, undefined, { signal }).catch((error: unknown) => {

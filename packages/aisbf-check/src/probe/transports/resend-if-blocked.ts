@@ -9,23 +9,23 @@ import type { Session } from '../session.js';
 import type { Tried } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
-interface Sending extends Tried {
+interface Attempt extends Tried {
   readonly sideProbe: SideProbe | undefined;
 }
 
-/** The sending of a request that counts. */
-interface LastSending extends Sending {
+/** The last attempt, whose outcome is recorded. */
+interface LastAttempt extends Attempt {
   readonly fromMs: number;
   readonly toMs: number;
   readonly admission: Admission | undefined;
 }
 
-async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Sending> {
+async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Attempt> {
   const { context, slowChats } = session;
   const sentMs = session.now();
   const timeouts = context === undefined ? plainTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
-  const headersTimeoutMs = hasOwnTimeout ? undefined : session.patience.headersTimeoutMs(request);
+  const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
   // A target that has timed out before gets a shorter wait, which an extension would undo.
   const extension = headersTimeoutMs === undefined ? (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs) : undefined;
   const endChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
@@ -48,25 +48,26 @@ function admissionOf(userAgent: string | undefined, limits: readonly LimitRespon
 }
 
 /**
- * Sends a request, and sends it again where it was refused for what only this client does: its User-Agent, or its pace.
+ * Sends a request. It is sent again if it was rejected for something that only this client does: its User-Agent or its request rate.
  *
- * @param maxWaitMs how long it may wait for a rate limit
+ * @param maxWaitMs how long the request may wait for a rate limit
  */
-export async function sendAdmitted(session: Session, request: HttpRequest, traceparent: string, maxWaitMs: number): Promise<LastSending> {
+export async function sendAdmitted(session: Session, request: HttpRequest, traceparent: string, maxWaitMs: number): Promise<LastAttempt> {
   const { rateLimits, userAgents } = session;
   const latestMs = session.now() + maxWaitMs;
   const limits: LimitResponse[] = [];
   for (;;) {
     const isLast = rateLimits.slows(request) && !(await rateLimits.turn(request, latestMs));
-    const [fromMs, userAgent] = [session.now(), userAgents.of(request)];
+    const fromMs = session.now();
+    const userAgent = userAgents.of(request);
     const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
     const last = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, limits) };
     const http = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     const limit = http === undefined || isLast ? undefined : rateLimits.record(request, http, fromMs);
     const isSuspect = limit === undefined && userAgent === undefined && userAgents.isSuspect(request, outcome);
-    const isAgain = limit !== undefined || (isSuspect && (await userAgents.tryApplication(request)));
-    // A refused chat was no completion.
-    if (!isAgain || session.signal.aborted || session.budget.take(omit(request, ['chat'])) !== undefined) return last;
+    const shouldResend = limit !== undefined || (isSuspect && (await userAgents.tryApplication(request)));
+    // A rejected chat produced no completion, so the repeat costs only a request.
+    if (!shouldResend || session.signal.aborted || session.budget.take(omit(request, ['chat'])) !== undefined) return last;
     if (limit !== undefined) limits.push(limit);
   }
 }

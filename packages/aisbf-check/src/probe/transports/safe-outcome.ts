@@ -3,10 +3,7 @@ import { withheld } from '../scheduler/permissions.js';
 import { wordsOf } from './error-codes.js';
 import { NeedMissing } from './tokens.js';
 
-/**
- * The outcome of asking, whatever is thrown meanwhile: something undeclared withholds the request, and a defect of ours is our own
- * fault, told as such. One request never ends a run.
- */
+/** Runs `send` and turns anything that it throws into an outcome, so that one request never ends a run. */
 export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome> {
   try {
     return await send();
@@ -15,7 +12,7 @@ export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome
   }
 }
 
-/** What {@link safeOutcome} makes of what was thrown. */
+/** A setting that the cluster file lacks skips the request. Any other error is a defect of this tool (class `observer`). */
 export function outcomeOfThrown(error: unknown): Outcome {
   if (error instanceof NeedMissing) return withheld('need-missing', error.message);
   return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${wordsOf(error)}` };

@@ -10,12 +10,12 @@ export async function sendAnyway(session: Session, request: HttpRequest): Promis
   return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
 }
 
-/** Sends such a request without recording it. */
+/** Sends a clean-up request without recording it. */
 export async function trySending(session: Session, request: HttpRequest) {
   const fromMs = session.now();
   const traceparent = session.trace.next();
   const timeouts = session.context && { timeouts: timeoutsOf(session.context, request) };
-  const how = { anyway: true, userAgent: session.userAgents.of(request), ...timeouts };
-  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, how)).outcome);
+  const options = { anyway: true, userAgent: session.userAgents.of(request), ...timeouts };
+  const outcome = await safeOutcome(async () => (await session.http.send(request, traceparent, options)).outcome);
   return { outcome, fromMs, traceparent };
 }

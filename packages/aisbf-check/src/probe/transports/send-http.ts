@@ -4,60 +4,66 @@ import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockWish, Release } from '../scheduler/locks.js';
 import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
-import { chatWishes, nodeWishes, placesOf } from '../scheduler/required-locks.js';
+import { chatWishes, nodeWishes, orderLock, placesOf } from '../scheduler/required-locks.js';
 import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
-import { knownSilence, lookUpOutcome, needsOnlyNode, reachedBy } from '../targets/database-lookups.js';
 import { isObserversFault } from './error-codes.js';
 import { pause } from './pause.js';
 import { sendAdmitted } from './resend-if-blocked.js';
 
-/** Waits before asking again where the observer itself failed. */
-const RETRY_AFTER_MS = [100, 400] as const;
+/** The pauses before each retry. A request is retried only if this machine failed to send it. */
+const RETRY_PAUSES_MS = [100, 400] as const;
 
-/** How long a request waits for a rate limit where its own time is measured, or where no declared route depends on it. */
+/** How long a request waits for a rate limit if its timing is measured, or if no declared route depends on it. */
 const SHORT_WAIT_MS = 2_000;
+
+/** After this time a request has surely arrived, so one that hangs does not delay the next in an ordered series. */
+const SURELY_ARRIVED_MS = 250;
 
 const maxWaitOf = ({ afterChats, pauseMs, to }: HttpRequest): number =>
   pauseMs !== undefined || (afterChats === true && to.kind === 'balancer') ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
 
-interface Asked extends Tried {
-  /** It completed, and took longer than its routes accept. */
+interface TimedAttempt extends Tried {
+  /** True for a completion that exceeded the latency limit of its routes. */
   readonly late: boolean;
 }
 
-/** What came of a request, and when it was sent. */
+/** The outcome of a request, and when and how it was sent. */
 export interface Tried {
   readonly outcome: Outcome;
   readonly fromMs: number;
   readonly sent: SentProbe;
 }
 
-/** Asks one HTTP request under locks, limits, budget and harm rules, and records what came of it. */
+/**
+ * Sends and records one HTTP request, subject to permissions, locks, limits, the budget and the protection of providers.
+ *
+ * @param bearerHeld true if the caller is a bracket that counts completions, and already holds the lock on the request's token
+ */
 export async function sendHttp(session: Session, request: HttpRequest, bearerHeld = false): Promise<Observation> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
   if (forbidden) return session.observe(request, forbidden, session.now());
-  const unlock = await locked(session, request, chatWishes(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatWishes(request, session.cluster, bearerHeld));
   try {
-    // Not in a bracket: that counts completions.
-    const again = bearerHeld ? undefined : secondLook(request);
-    const { observation, late } = await onItsNodes(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
-    // Before anybody else is turned away for it. Beside others it may have been late for their sake.
-    if (late && again !== undefined && session.seen.get(again.key) === undefined)
-      await onItsNodes(session, again, true, () => sendAndRecord(session, again));
+    // A repeat would distort the count of a bracket.
+    const repeat = bearerHeld ? undefined : secondLook(request);
+    const { observation, late } = await withNodeLocks(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
+    // Other chats may have delayed this one. It is repeated alone before its provider is blocked for those that wait for the lock.
+    if (late && repeat !== undefined && session.seen.get(repeat.key) === undefined)
+      await withNodeLocks(session, repeat, true, () => sendAndRecord(session, repeat));
     return observation;
   } finally {
     unlock();
   }
 }
 
-/** The same, once and without a line in the record, for whoever asks often and records once. */
+/** Sends a request once without recording it, for callers that poll and record only the last response. */
 export async function sendUnrecorded(session: Session, request: HttpRequest, bearerHeld = false): Promise<Tried> {
   const forbidden = forbiddenEffect(request, session.cluster.allow) ?? interrupted(session);
   if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
-  const unlock = await locked(session, request, chatWishes(request, session.cluster, bearerHeld));
+  const unlock = await acquireLocks(session, request, chatWishes(request, session.cluster, bearerHeld));
   try {
-    return await onItsNodes(session, request, needsNodeAlone(request), async () => {
+    return await withNodeLocks(session, request, needsNodeAlone(request), async () => {
       const { outcome, fromMs, sent } = await send(session, request, SHORT_WAIT_MS);
       return { outcome, fromMs, sent };
     });
@@ -66,9 +72,9 @@ export async function sendUnrecorded(session: Session, request: HttpRequest, bea
   }
 }
 
-async function locked(session: Session, request: HttpRequest, wishes: readonly LockWish[]): Promise<Release> {
+async function acquireLocks(session: Session, request: HttpRequest, locks: readonly LockWish[]): Promise<Release> {
   const sinceMs = session.now();
-  const release = await session.locks.acquire(wishes);
+  const release = await session.locks.acquire(locks);
   session.waits.locked(request, sinceMs);
   return release;
 }
@@ -77,27 +83,20 @@ async function locked(session: Session, request: HttpRequest, wishes: readonly L
 const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
   chat !== undefined && (chat.confirms !== undefined || step?.isTimed === true);
 
-/** Does something with its nodes while it is its turn there. */
-async function onItsNodes<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {
-  const unlock = await locked(session, request, nodeWishes(request, session.cluster, alone));
+/** Runs `work` while the request holds its node locks, its order lock and a concurrency slot. */
+async function withNodeLocks<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {
+  const unlockNodes = await acquireLocks(session, request, nodeWishes(request, session.cluster, alone));
+  // The slot is acquired last, so that a request that waits for a lock does not occupy one.
+  const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
+  const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
+  const arrivalTimer = unlockOrder && setTimeout(unlockOrder, SURELY_ARRIVED_MS);
   try {
-    // Before a place among those under way: who waits for a turn must not keep others from theirs.
-    const sinceMs = session.now();
-    const turn = await session.turns.take(request);
-    session.waits.locked(request, sinceMs);
-    try {
-      const leave = await session.capacity.enter(destinationName(request.to));
-      turn.sent();
-      try {
-        return await work();
-      } finally {
-        leave();
-      }
-    } finally {
-      turn.end();
-    }
+    return await work();
   } finally {
-    unlock();
+    releaseSlot();
+    clearTimeout(arrivalTimer);
+    unlockOrder?.();
+    unlockNodes();
   }
 }
 
@@ -107,11 +106,11 @@ async function sendAndRecord(session: Session, request: HttpRequest): Promise<{ 
 }
 
 /**
- * Asks one that needs no lock and waits for no turn, within the capacity that its caller entered. It is recorded when there is time for it
- * ({@link Session.backlog}): its place is free for the next request as soon as it answered.
+ * Sends a request that needs no lock. The caller holds its concurrency slot. Recording is deferred, so that the slot is free for the next
+ * request as soon as the response has arrived.
  */
 export async function sendNow(session: Session, request: HttpRequest): Promise<void> {
-  const forbidden = forbiddenEffect(request, session.cluster.allow) ?? session.slowPlaces.spared(request);
+  const forbidden = forbiddenEffect(request, session.cluster.allow) ?? skippedAsUnhealthy(session, request);
   const { outcome, fromMs, sent } = forbidden
     ? { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } }
     : await send(session, request);
@@ -119,70 +118,61 @@ export async function sendNow(session: Session, request: HttpRequest): Promise<v
   session.backlog.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
 
-/** Why the request would not be sent if it came to it now, undefined where it would. */
+/** Returns a skipped outcome if the request's target is known to be slow, or has used up the time that a run waits for it. */
+export const skippedAsUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
+  session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
+
+/** Returns a skipped outcome if the request could harm a provider now, or is a chat to an unhealthy target. */
 export function forbiddenByHarm(session: Session, request: HttpRequest): Outcome | undefined {
-  const slow = request.chat === undefined ? undefined : session.slowPlaces.spared(request);
-  if (slow !== undefined) return slow;
+  const unhealthy = request.chat === undefined ? undefined : skippedAsUnhealthy(session, request);
+  if (unhealthy !== undefined) return unhealthy;
   const why = session.harm.forbids(request, placesOf(request, session.cluster));
   return why === undefined ? undefined : withheld('would-trip-cooldown', why);
 }
 
 const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ? reason.message : String(reason));
 
+/** Returns a skipped outcome if the run was interrupted. */
 export const interrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheld('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
-async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<Asked> {
+async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<TimedAttempt> {
   for (let attempt = 1; ; attempt++) {
-    const instead =
-      interrupted(session) ??
-      knownSilence(session.reach, request, session.cluster) ??
-      forbiddenByHarm(session, request) ??
-      unpaid(session, request);
-    if (instead) return { outcome: instead, fromMs: session.now(), sent: { attempt }, late: false };
+    const substitute =
+      interrupted(session) ?? session.health.knownFailure(request) ?? forbiddenByHarm(session, request) ?? chargeBudget(session, request);
+    if (substitute) return { outcome: substitute, fromMs: session.now(), sent: { attempt }, late: false };
     const traceparent = session.trace.next();
+    if (request.chat !== undefined) session.waitBudget.chatStarted();
     const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAdmitted(session, request, traceparent, maxWaitMs);
+    if (request.chat !== undefined) session.waitBudget.chatEnded();
     session.budget.settle(request, outcome);
-    const wait = RETRY_AFTER_MS[attempt - 1];
-    if (wait === undefined || thrown === undefined || !isObserversFault(thrown) || session.signal.aborted) {
-      const result = learn(session, request, outcome, fromMs);
-      return {
-        outcome,
-        fromMs,
-        sent: { attempt, traceparent, admission, sideProbe, doneMs: toMs },
-        late: result !== undefined && isLateCompletion(result),
-      };
+    const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
+    if (retryPauseMs === undefined || thrown === undefined || !isObserversFault(thrown) || session.signal.aborted) {
+      const result = learnFrom(session, request, outcome, fromMs);
+      const late = result !== undefined && isLateCompletion(result);
+      session.waitBudget.record(request, outcome, fromMs, late);
+      return { outcome, fromMs, sent: { attempt, traceparent, admission, sideProbe, doneMs: toMs }, late };
     }
-    await pause(wait, session.signal);
+    await pause(retryPauseMs, session.signal);
   }
 }
 
-function unpaid(session: Session, request: HttpRequest): Outcome | undefined {
+function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
   const why = session.budget.take(request);
   return why === undefined ? undefined : withheld('budget', why);
 }
 
-/** Later than its routes accept, and not for the load of this machine alone: no provider is held for that. */
+/** Returns true if a chat exceeded its latency limit even without the time in which this machine was starved of CPU. */
 function isLate(session: Session, { chat }: HttpRequest, sentAt: number): boolean {
-  const most = chat?.lateAfterMs ?? Number.POSITIVE_INFINITY;
-  return session.now() - sentAt > most && session.observer.takenSince(sentAt) > most;
+  const limitMs = chat?.lateAfterMs ?? Number.POSITIVE_INFINITY;
+  return session.now() - sentAt > limitMs && session.observer.takenSince(sentAt) > limitMs;
 }
 
-/** Before the locks are given back: whoever waits for the same provider must know. */
-function learn(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
-  const place = destinationName(request.to);
-  // A chat may wait for its provider: its silence says nothing of look-ups.
-  const names = request.chat === undefined || outcome.kind === 'answered' ? reachedBy(request, session.cluster) : [place];
-  // A spec may set a short time-out or call a slow endpoint, which must not shorten the wait for other requests.
-  const isLostStep = request.step !== undefined && outcome.kind === 'unanswered';
-  for (const name of isLostStep && request.step?.timeoutMs !== undefined ? [] : names) {
-    // Behind a balancer, other nodes may still respond.
-    const isOwn = request.to.kind === 'node' && (name !== place || needsOnlyNode(request, session.cluster));
-    session.reach.record(name, name === place ? outcome : lookUpOutcome(outcome), isOwn);
-  }
-  if (!isLostStep) session.patience.record(request, outcome);
-  session.slowPlaces.record(request, outcome);
-  if (outcome.kind === 'answered') session.harm.answered(place);
+/** Updates what is known about the target and its providers. This runs before the locks are released, so that waiting chats see it. */
+function learnFrom(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
+  const target = destinationName(request.to);
+  session.health.record(request, outcome);
+  if (outcome.kind === 'answered') session.harm.answered(target);
   if (outcome.kind === 'unanswered') session.harm.unanswered(request, placesOf(request, session.cluster), outcome.class);
   if (!request.chat || !session.context) return undefined;
   const result = chatResultOf(request, outcome, isLate(session, request, sentAt));

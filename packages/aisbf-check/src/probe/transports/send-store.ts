@@ -4,19 +4,15 @@ import { forbiddenEffect, withheld } from '../scheduler/permissions.js';
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
-/** It is not there, whoever asks. */
-const GONE: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
+/** These errors mean that the store is down for every client, not only for this account. */
+const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
 
-/** One statement of a bracket, also by the account that can write: it puts rows, looks at them and takes them away. */
+/** Sends one SQL statement. Unlike {@link readStore}, it may use the account that can write, so the caller must clean up. */
 export async function runStatement(session: Session, request: SqlRequest): Promise<Outcome> {
   const forbidden = forbiddenEffect(request, session.cluster.allow);
-  return forbidden ?? noted(session, request, await session.mysql.send(withSecretsInStatement(request, session.redactor)));
-}
-
-/** A store that responds later was slow, or this machine was. */
-function noted({ patience }: Session, { kind }: ReadRequest, outcome: Outcome): Outcome {
-  if (outcome.kind === 'answered') patience.silentStores.delete(kind);
-  else if (outcome.kind === 'unanswered' && outcome.class === 'store-timeout') patience.silentStores.add(kind);
+  if (forbidden) return forbidden;
+  const outcome = await session.mysql.send(withSecretsInStatement(request, session.redactor));
+  session.health.recordStore(request.kind, outcome);
   return outcome;
 }
 
@@ -26,19 +22,25 @@ function withSecretsRestored({ redactor }: Session, request: RedisRequest): Redi
   return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
 }
 
-/** One read of a bracket. */
+/** Reads MySQL or Redis as one step of a sequence that cleans up after itself. */
 export async function readWithin(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
-  const outcome = noted(session, request, await session.redis.send(withSecretsRestored(session, request)));
+  const outcome = await session.redis.send(withSecretsRestored(session, request));
+  session.health.recordStore(request.kind, outcome);
   if (outcome.kind === 'answered') session.harm.cacheGone = undefined;
-  else if (outcome.kind === 'unanswered' && GONE.has(outcome.class)) session.harm.cacheGone = outcome;
+  else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.harm.cacheGone = outcome;
   return outcome;
 }
 
-/** One read by itself. The account that can write is for brackets, which take away again what they put there. */
+/** Reads MySQL or Redis as a probe of its own. The account that can write is reserved for sequences, which remove what they insert. */
 export async function readStore(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind === 'sql' && request.account === 'write') {
     return withheld('need-missing', 'mysql.writeUrl is used by brackets only, to put rows and take them away');
   }
-  return session.inFlight.reading(request, readWithin(session, request));
+  const skipped = session.waitBudget.skipIfUsedUp(request);
+  if (skipped !== undefined) return skipped;
+  const sentMs = session.now();
+  const outcome = await session.inFlight.trackStoreRead(request, readWithin(session, request));
+  session.waitBudget.record(request, outcome, sentMs);
+  return outcome;
 }

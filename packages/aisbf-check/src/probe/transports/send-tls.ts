@@ -5,23 +5,23 @@ import type { Session } from '../session.js';
 import { safeOutcome } from './safe-outcome.js';
 import { interrupted } from './send-http.js';
 
-/** One handshake, within the limits of its place. It is no request: nothing is sent, so it costs nothing and does no harm. */
+/** Makes and records one TLS handshake. It sends no request, so it costs no budget and can harm no provider. */
 export async function sendTls(session: Session, request: TlsRequest): Promise<void> {
-  const place = destinationName(request.to);
-  const leave = await session.capacity.enter(place);
+  const target = destinationName(request.to);
+  const releaseSlot = await session.concurrency.acquire(target);
   try {
     const fromMs = session.now();
-    session.observe(request, await shakeHands(session, request, place), fromMs);
+    session.observe(request, await shakeHands(session, request, target), fromMs);
   } finally {
-    leave();
+    releaseSlot();
   }
 }
 
-async function shakeHands(session: Session, request: TlsRequest, place: string): Promise<Outcome> {
-  const instead = interrupted(session) ?? session.reach.knownOutcome(place);
-  if (instead !== undefined) return instead;
+async function shakeHands(session: Session, request: TlsRequest, target: string): Promise<Outcome> {
+  const substitute = interrupted(session) ?? session.health.knownFailureOf(target);
+  if (substitute !== undefined) return substitute;
   const outcome = await safeOutcome(() => session.tls.send(request, session.signal));
-  // A handshake is no answer: a place that completes it and then keeps silent is as silent as any.
-  if (outcome.kind === 'unanswered') session.reach.record(place, outcome);
+  // Only failures count: a target may complete the handshake and still never respond.
+  if (outcome.kind === 'unanswered') session.health.recordReachability(target, outcome);
   return outcome;
 }

@@ -5,26 +5,26 @@ import type { Bearer, FormValue, SqlValue } from '../../model/probe-request.js';
 import { Secret } from '../../model/secret.js';
 import type { Redactor } from '../../record/redact.js';
 
-/** A request names something that the cluster file does not have. */
+/** A request needs something that the cluster file does not declare. */
 export class NeedMissing extends Error {
   override readonly name = 'NeedMissing';
 }
 
-/** Addresses and keys of those who are notified. */
+/** Returns the webhook addresses and keys of the notification channels. */
 export function notifySecrets({ slack, teams, webhook, pagerduty, email, github }: NonNullable<Cluster['notify']>): readonly Secret[] {
   const all = [slack, teams, webhook?.url, webhook?.key, pagerduty?.routingKey, email?.smtp, github?.token];
   return all.filter((secret) => secret !== undefined);
 }
 
-/** Every secret that the cluster file brought in. */
+/** Returns every secret of the cluster file. */
 export function secretsOf(cluster: Cluster): readonly Secret[] {
   const { mysql, redis } = cluster;
   const stores = [mysql?.url, mysql?.writeUrl, mysql?.nodesAccount, redis?.url];
   const neighbours = cluster.neighbours.map((neighbour) => neighbour.probe?.identity.token);
   const passwords = (cluster.dashboards ?? []).map((account) => account.password);
-  const own = cluster.identities.map((identity) => identity.token);
+  const identityTokens = cluster.identities.map((identity) => identity.token);
   const all = [
-    ...own,
+    ...identityTokens,
     ...passwords,
     ...stores,
     ...neighbours,
@@ -35,7 +35,7 @@ export function secretsOf(cluster: Cluster): readonly Secret[] {
   return all.filter((secret) => secret !== undefined);
 }
 
-/** Turns names of tokens into tokens, at the last moment before they are sent. */
+/** Probes refer to tokens and passwords by name, so that records hold no secret. This class resolves them just before sending. */
 export class Tokens {
   readonly #ephemeral = new Map<string, Secret>();
   readonly #wrong = new Secret('a wrong token', `aisbf-check-${randomBytes(24).toString('base64url')}`);
@@ -47,7 +47,7 @@ export class Tokens {
     this.redactor.add(this.#wrong);
   }
 
-  /** The token to send, undefined for none. @throws {NeedMissing} */
+  /** Returns the token to send, or undefined for an anonymous request. @throws {NeedMissing} */
   bearer(bearer: Bearer): Secret | undefined {
     switch (bearer.kind) {
       case 'none':
@@ -55,7 +55,7 @@ export class Tokens {
       case 'wrong':
         return this.#wrong;
       case 'ephemeral':
-        return this.#made(bearer.name);
+        return this.#ephemeralToken(bearer.name);
       case 'identity':
         return this.#tokenOf(bearer.id);
       case 'rate-limit':
@@ -65,13 +65,13 @@ export class Tokens {
     }
   }
 
-  /** The value to bind in a statement. @throws {NeedMissing} */
+  /** Returns the value to bind in a statement. @throws {NeedMissing} */
   sqlValue(value: SqlValue): string | number | null {
     if (typeof value !== 'object' || value === null) return value;
-    return ('ephemeral' in value ? this.#made(value.ephemeral) : this.#tokenOf(value.tokenOf)).reveal();
+    return ('ephemeral' in value ? this.#ephemeralToken(value.ephemeral) : this.#tokenOf(value.tokenOf)).reveal();
   }
 
-  /** The body of a form. @throws {NeedMissing} */
+  /** Returns the URL-encoded body of a form. @throws {NeedMissing} */
   form(fields: Readonly<Record<string, FormValue>>): string {
     const written = Object.entries(fields).map(([name, value]): [string, string] => [
       name,
@@ -86,13 +86,13 @@ export class Tokens {
     return account.password;
   }
 
-  #made(name: string): Secret {
+  #ephemeralToken(name: string): Secret {
     const known = this.#ephemeral.get(name);
     if (known) return known;
-    const made = new Secret(`ephemeral ${name}`, randomBytes(32).toString('base64url'));
-    this.#ephemeral.set(name, made);
-    this.redactor.add(made);
-    return made;
+    const token = new Secret(`ephemeral ${name}`, randomBytes(32).toString('base64url'));
+    this.#ephemeral.set(name, token);
+    this.redactor.add(token);
+    return token;
   }
 
   #tokenOf(id: string): Secret {

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 
-/** Ids of one run's requests, in the form of W3C Trace Context: one trace, a span for each request. */
+/** Generates W3C `traceparent` headers: one trace for the run, and one span for each request. */
 export class Trace {
   readonly #trace = randomBytes(16).toString('hex');
-  /** Random, so that two runs at once do not meet; counted up, so that no two requests of a run do. */
+  /** It starts at random so that concurrent runs do not collide, and counts up so that requests of one run do not. */
   #span = randomBytes(8).readBigUInt64BE();
 
   next(): string {

@@ -1,7 +1,7 @@
-/** What concurrent work puts in, one reader takes out in order. No generator: those make several promises for each item. */
+/** An async queue with many writers and one reader. It is not an async generator, because those allocate several promises per item. */
 export class Channel<T> implements AsyncIterableIterator<T, undefined> {
   #waiting: T[] = [];
-  /** Those that the reader is at; what comes meanwhile waits. */
+  /** The items that the reader is consuming. New items collect in `#waiting` meanwhile. */
   #batch: Iterator<T> = [].values();
   #end: { readonly error?: unknown } | undefined;
   #wake: (() => void) | undefined;
@@ -11,13 +11,13 @@ export class Channel<T> implements AsyncIterableIterator<T, undefined> {
     this.#wake?.();
   }
 
-  /** No more will come. */
+  /** Ends the iteration after the queued items. */
   close(): void {
     this.#end ??= {};
     this.#wake?.();
   }
 
-  /** No more will come, and the reader is told why after it has read what is there. */
+  /** Makes the iteration throw after the queued items. */
   fail(error: unknown): void {
     this.#end ??= { error };
     this.#wake?.();

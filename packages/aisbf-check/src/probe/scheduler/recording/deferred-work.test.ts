@@ -3,7 +3,7 @@ import { Backlog } from './deferred-work.js';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-it('puts work off, and does all of it in order', async () => {
+it('defers tasks and runs all of them in order', async () => {
   const done: number[] = [];
   const backlog = new Backlog(100);
   for (let nth = 0; nth < 50; nth++) backlog.add(() => done.push(nth));
@@ -22,14 +22,14 @@ it('takes more work after it was empty', async () => {
   expect(done).toEqual(['first', 'second']);
 });
 
-it('does the oldest at once where too much waits', () => {
+it('runs the oldest task at once if the queue is full', () => {
   const done: number[] = [];
   const backlog = new Backlog(2);
   for (let nth = 0; nth < 5; nth++) backlog.add(() => done.push(nth));
   expect(done).toEqual([0, 1, 2]);
 });
 
-it('lets what comes in go before a long rest', async () => {
+it('yields to the event loop between long tasks', async () => {
   const done: string[] = [];
   const backlog = new Backlog(100);
   const until = (end: number) => {
@@ -48,7 +48,7 @@ it('lets what comes in go before a long rest', async () => {
   expect(done.filter((what) => what === 'rest')).toHaveLength(3);
 });
 
-it('does the rest where one fails, and says what failed', async () => {
+it('runs the other tasks if one fails, and throws its error', async () => {
   const done: string[] = [];
   const backlog = new Backlog(100);
   backlog.add(() => {

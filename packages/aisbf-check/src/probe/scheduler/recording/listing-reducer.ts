@@ -6,7 +6,7 @@ import type { ProbeRequest } from '../../../model/probe-request.js';
 
 const withoutQuery = (path: string): string => path.split('?', 1)[0] ?? path;
 
-/** The observation with only the fields that built-in checks read. A malformed listing stays as it is, so that checks can report it. */
+/** Returns the observation with only the fields that built-in checks read. A malformed listing is kept, so that checks can report it. */
 function reduced(observation: Observation, path: string): Observation {
   const response = httpResponseOf(observation);
   if (response?.status !== 200) return observation;
@@ -15,7 +15,7 @@ function reduced(observation: Observation, path: string): Observation {
   return { ...observation, outcome: { kind: 'answered', answer: { ...response, body: JSON.stringify(listing.data) } } };
 }
 
-/** Keeps fields that nobody reads out of the record: configuration listings may hold secrets under any name. */
+/** Keeps fields that no check reads out of the run record, because configuration listings may hold secrets under any name. */
 export class ListingReducer {
   readonly #isDeclared: (path: string) => boolean;
   readonly #hasOwnChecks: boolean;
@@ -30,8 +30,8 @@ export class ListingReducer {
   }
 
   /**
-   * The observation as it is to be recorded. Undefined if that is not known yet, because a user's own check may still request the same listing:
-   * {@link ListingReducer.takeDeferred} gives it at the end of the run.
+   * Returns the observation as it should be recorded. Returns undefined if a user-defined check may still request the same listing and need
+   * all of it. {@link ListingReducer.takeDeferred} then returns it at the end of the run.
    */
   forRecord(observation: Observation): Observation | undefined {
     const { question } = observation;
@@ -49,7 +49,7 @@ export class ListingReducer {
       .map(({ observation, path }) => (this.#isReadByOwnCheck(path) ? observation : reduced(observation, path)));
   }
 
-  /** Runs the work of a user's own check, and notes what it requests. */
+  /** Runs a test case of a user-defined check, and notes which paths it requests. */
   *watchOwnCheck<T>(work: Judging<T>): Judging<T> {
     let step = work.next();
     while (step.done !== true) {

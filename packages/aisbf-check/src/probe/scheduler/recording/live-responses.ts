@@ -1,23 +1,23 @@
 import type { Responses } from '../../../checks/core/judging.js';
 import type { Observation } from '../../../model/observation.js';
 
-/** Observations of a run as they come, by request key; of a request asked twice the later one counts. */
+/** Holds the observations of a running run by probe key. If a probe was sent twice, the later observation wins. */
 export class LiveResponses implements Responses {
   readonly #byKey = new Map<string, Observation>();
-  #told: (() => void) | undefined;
+  #resolveNext: (() => void) | undefined;
   #next: Promise<void> | undefined;
 
   add(observation: Observation): void {
     this.#byKey.set(observation.question.key, observation);
-    this.#told?.();
-    this.#told = undefined;
+    this.#resolveNext?.();
+    this.#resolveNext = undefined;
     this.#next = undefined;
   }
 
-  /** Until the next one comes. */
+  /** Resolves when the next observation is added. */
   next(): Promise<void> {
     this.#next ??= new Promise((resolve) => {
-      this.#told = resolve;
+      this.#resolveNext = resolve;
     });
     return this.#next;
   }
@@ -34,7 +34,7 @@ export class LiveResponses implements Responses {
     return this.#byKey.values();
   }
 
-  /** The same answers, for who looks at them before the next one comes in. */
+  /** Returns a new view of the observations. Checks cache work per view, so it is valid only until the next observation is added. */
   look(): Responses {
     return { get: (key) => this.get(key), all: () => this.all() };
   }

@@ -1,8 +1,8 @@
 import type { Waited } from '../../../model/observation.js';
 import type { ProbeRequest } from '../../../model/probe-request.js';
 
-/** Shorter waits say nothing. */
-const MIN_MS = 10;
+/** Shorter waits are not recorded. */
+const MIN_RECORDED_WAIT_MS = 10;
 
 interface Waiting {
   readonly wantedMs: number;
@@ -10,20 +10,20 @@ interface Waiting {
   lockMs: number;
 }
 
-/** Why requests were not sent as soon as a test case wanted to know. */
+/** Measures how long each probe waited before it was sent: for the scheduler's constraints, for locks, and for limits. `--timing` shows it. */
 export class Waits {
   readonly #waiting = new Map<string, Waiting>();
 
   /** @param now milliseconds since the run began */
   constructor(readonly now: () => number) {}
 
-  /** Some test case wants to know these, from now on if not before. */
+  /** Notes that test cases want these probes. Only the first call for a probe counts. */
   want(requests: readonly ProbeRequest[]): void {
     const wantedMs = this.now();
     for (const { key } of requests) if (!this.#waiting.has(key)) this.#waiting.set(key, { wantedMs, phaseMs: 0, lockMs: 0 });
   }
 
-  /** Nothing that must come before them is under way any more. */
+  /** Notes that the scheduler has started these probes. */
   begin(requests: readonly ProbeRequest[]): void {
     const now = this.now();
     for (const { key } of requests) {
@@ -32,13 +32,13 @@ export class Waits {
     }
   }
 
-  /** It waited for others that must not be under way beside it, since that moment. */
+  /** Notes that a probe has waited for a lock since `sinceMs`. */
   locked({ key }: ProbeRequest, sinceMs: number): void {
     const waiting = this.#waiting.get(key);
     if (waiting !== undefined) waiting.lockMs += this.now() - sinceMs;
   }
 
-  /** What a request waited for until it was sent; undefined where it was sent at once. It is forgotten. */
+  /** Returns and forgets the waits of a probe. Returns undefined if it was sent at once. */
   take(request: ProbeRequest, sentMs: number): Waited | undefined {
     const waiting = this.#waiting.get(request.key);
     if (waiting === undefined) return undefined;
@@ -46,6 +46,6 @@ export class Waits {
     const { wantedMs, phaseMs, lockMs } = waiting;
     const pauseMs = 'pauseMs' in request ? (request.pauseMs ?? 0) : 0;
     const limitMs = Math.max(0, sentMs - wantedMs - phaseMs - lockMs - pauseMs);
-    return phaseMs + lockMs + limitMs < MIN_MS ? undefined : { phaseMs, lockMs, limitMs };
+    return phaseMs + lockMs + limitMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs, limitMs };
   }
 }

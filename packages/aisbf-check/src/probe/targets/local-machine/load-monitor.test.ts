@@ -10,5 +10,5 @@ test.each([
   [2000, 3000, 0],
 ])('from %i to %i ms: %i ms without a processor', (from, to, waited) => expect(waitedWithin(slices, from, to)).toBeCloseTo(waited));
 
-test('a system that does not tell counts as one with time to spare', () =>
+test('a system that reports no CPU waits counts as not starved', () =>
   expect(waitedWithin([{ fromMs: 0, toMs: 500, delayMs: 900, waitedMs: undefined }], 0, 500)).toBe(0));

@@ -7,7 +7,7 @@ import type { Slice } from './starved-spans.js';
 import { starvedSpans, WAITING_SHARE } from './starved-spans.js';
 import { type SystemTimes, systemTimes } from './system-times.js';
 
-/** How long this process had work and no processor in that time, in milliseconds; a stretch that is only partly in it counts for that part. */
+/** Returns how long this process waited for a CPU in the given period. A slice that partly overlaps it counts proportionally. */
 export const waitedWithin = (slices: readonly Slice[], fromMs: number, toMs: number): number =>
   slices.reduce((sum, slice) => {
     const overlap = Math.min(slice.toMs, toMs) - Math.max(slice.fromMs, fromMs);
@@ -15,106 +15,110 @@ export const waitedWithin = (slices: readonly Slice[], fromMs: number, toMs: num
   }, 0);
 
 const SLICE_MS = 500;
-/** The histogram counts from one tick of its timer to the next, so an idle process shows this much. */
+/** The histogram measures the time between ticks of its timer, so even an idle process shows this delay. */
 const RESOLUTION_MS = 10;
 
 const inMs = (nanoseconds: number): number => Math.max(0, Math.round(nanoseconds / 1e6) - RESOLUTION_MS);
 const share = (part: number, whole: number): number => (whole <= 0 ? 0 : Math.round((100 * part) / whole) / 100);
 
-/** Watches this process and its machine while a run goes on: a tool that is too slow itself must not call others slow. */
+/** Measures event loop delay and CPU starvation during a run, so that the tool does not blame the cluster for its own slowness. */
 export class ObserverWatch {
-  readonly #whole: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
-  readonly #slice: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  readonly #totalDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+  readonly #sliceDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #slices: Slice[] = [];
   readonly #first = systemTimes();
   readonly #usedBefore = process.cpuUsage();
   readonly #startedMs: number;
   #last = this.#first;
   #lastMs: number;
-  #ownFailures = 0;
-  #lost = 0;
+  #localFailures = 0;
+  #lostConnections = 0;
   readonly #timer: NodeJS.Timeout;
-  #cutting: NodeJS.Immediate | undefined;
+  #pendingClose: NodeJS.Immediate | undefined;
 
   /** @param now milliseconds since the run began */
   constructor(readonly now: () => number) {
     this.#startedMs = now();
     this.#lastMs = this.#startedMs;
-    this.#whole.enable();
-    this.#slice.enable();
-    // After all timers: Node calls its own first, and the histogram's, which counts a stand-still, would come too late for the slice.
+    this.#totalDelay.enable();
+    this.#sliceDelay.enable();
+    // setImmediate runs after all timers. Otherwise the histogram's timer could count a stall only after the slice was closed.
     this.#timer = setInterval(() => {
-      this.#cutting = setImmediate(() => this.#cut()).unref();
+      this.#pendingClose = setImmediate(() => this.#closeSlice()).unref();
     }, SLICE_MS).unref();
   }
 
-  /** Counts what a request says of this machine. It is sent again only where this machine failed. */
+  /** Counts local failures and lost connections. A request is retried only after a local failure, so each extra attempt is one. */
   record(outcome: Outcome, attempt: number): void {
-    this.#ownFailures += attempt - 1;
+    this.#localFailures += attempt - 1;
     if (outcome.kind !== 'unanswered') return;
-    if (outcome.class === 'observer') this.#ownFailures++;
-    if (isLostConnection(outcome.class)) this.#lost++;
+    if (outcome.class === 'observer') this.#localFailures++;
+    if (isLostConnection(outcome.class)) this.#lostConnections++;
   }
 
   /**
-   * How long something took that began then, in milliseconds, without the time in which this process had work and no processor. What else runs on
-   * this machine waits as well, the nodes of a lab among it.
+   * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. Other processes on this machine, such as
+   * the nodes of a lab, waited as well.
    */
   takenSince(fromMs: number): number {
     const { slice } = this.#current();
     return slice.toMs - fromMs - waitedWithin([...this.#slices, slice], fromMs, slice.toMs);
   }
 
-  /** Whether this process had work and no processor for nearly all of the last so many milliseconds. */
+  /** Returns true if this process waited for a CPU during nearly all of the last `lastMs` milliseconds. */
   wasStarvedFor(lastMs: number): boolean {
     return this.takenSince(this.now() - lastMs) <= (1 - WAITING_SHARE) * lastMs;
   }
 
-  /** What happened since the last cut. */
+  /** Returns the slice that is still open. */
   #current(): { readonly times: SystemTimes; readonly slice: Slice } {
     const [times, toMs] = [systemTimes(), this.now()];
     const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#last.waitedMs ?? 0);
-    return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: inMs(this.#slice.max), waitedMs } };
+    return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: inMs(this.#sliceDelay.max), waitedMs } };
   }
 
-  #cut(): void {
+  #closeSlice(): void {
     const { times, slice } = this.#current();
     const { toMs } = slice;
     this.#slices.push(slice);
-    this.#slice.reset();
+    this.#sliceDelay.reset();
     this.#last = times;
     this.#lastMs = toMs;
   }
 
-  /** Ends the watch. */
+  /** Stops measuring and returns the totals. */
   close(): ObserverHealth {
     clearInterval(this.#timer);
-    clearImmediate(this.#cutting);
-    this.#cut();
-    this.#whole.disable();
-    this.#slice.disable();
+    clearImmediate(this.#pendingClose);
+    this.#closeSlice();
+    this.#totalDelay.disable();
+    this.#sliceDelay.disable();
     return this.health();
   }
 
-  /** Does work of our own in a quiet moment of the run. The stand-still is no sign of a busy machine, so it is in no slice. */
+  /** Runs synchronous work of this tool. The stall that it causes is no sign of a busy machine, so it is left out of the slices. */
   aside<T>(work: () => T): T {
-    this.#cut();
+    this.#closeSlice();
     try {
       return work();
     } finally {
-      this.#cut();
+      this.#closeSlice();
       this.#slices.pop();
     }
   }
 
-  /** How this machine was doing until the last cut. */
+  /** Returns the measurements up to the last closed slice. */
   health(): ObserverHealth {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#usedBefore);
     const { waitedMs, ticks } = this.#last;
     const [firstWaited, firstTicks] = [this.#first.waitedMs, this.#first.ticks];
     return {
-      loopDelayMs: { p50: inMs(this.#whole.percentile(50)), p99: inMs(this.#whole.percentile(99)), max: inMs(this.#whole.max) },
+      loopDelayMs: {
+        p50: inMs(this.#totalDelay.percentile(50)),
+        p99: inMs(this.#totalDelay.percentile(99)),
+        max: inMs(this.#totalDelay.max),
+      },
       cores: availableParallelism(),
       cpuMs: Math.round((user + system) / 1000),
       ...(load === undefined || load === 0 ? {} : { load: Math.round(load * 10) / 10 }),
@@ -124,8 +128,8 @@ export class ObserverWatch {
       ...(ticks === undefined || firstTicks === undefined
         ? {}
         : { stolenShare: share(ticks.stolen - firstTicks.stolen, ticks.all - firstTicks.all) }),
-      ownFailures: this.#ownFailures,
-      lostConnections: this.#lost,
+      ownFailures: this.#localFailures,
+      lostConnections: this.#lostConnections,
       starved: starvedSpans(this.#slices),
     };
   }

@@ -1,22 +1,22 @@
-/** A stretch of the run, and how this process was served in it. */
+/** A short period of the run, and how well the operating system served this process in it. */
 export interface Slice {
   readonly fromMs: number;
   readonly toMs: number;
-  /** How late its timers were at most. */
+  /** The longest event loop delay. */
   readonly delayMs: number;
-  /** How long it had work and no processor; undefined where the system does not tell. */
+  /** The time spent waiting for a CPU, or undefined if the system does not report it. */
   readonly waitedMs: number | undefined;
 }
 
-/** A timer that comes so late makes a prompt response look late, and a connection that stood look lost. */
-const LATE_MS = 500;
-/** A process that waits this share of its time is served five times more slowly than on a free machine. Less is a machine at work, and delays milliseconds. */
+/** An event loop delay of this length makes a prompt response look late, and an open connection look lost. */
+const STARVED_LOOP_DELAY_MS = 500;
+/** A process that waits for a CPU this share of its time runs 5 times slower. Smaller shares are normal load and cost milliseconds. */
 export const WAITING_SHARE = 0.8;
 
 const isStarved = ({ fromMs, toMs, delayMs, waitedMs = 0 }: Slice): boolean =>
-  delayMs >= LATE_MS || waitedMs >= WAITING_SHARE * (toMs - fromMs);
+  delayMs >= STARVED_LOOP_DELAY_MS || waitedMs >= WAITING_SHARE * (toMs - fromMs);
 
-/** When the process was starved, neighbouring stretches joined. */
+/** Returns the periods in which this process was starved of CPU. Adjacent slices are merged. */
 export function starvedSpans(slices: readonly Slice[]): readonly (readonly [number, number])[] {
   const spans: (readonly [number, number])[] = [];
   for (const { fromMs, toMs } of slices.filter(isStarved)) {

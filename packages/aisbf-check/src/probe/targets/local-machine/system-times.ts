@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 
-/** Counters since this process or the machine started; what the system does not tell is absent. */
+/** CPU counters since this process or the machine started. A field is absent if the system does not report it. */
 export interface SystemTimes {
-  /** Milliseconds that this process had work and no processor. */
+  /** How long this process has waited for a CPU. */
   readonly waitedMs?: number;
-  /** Processor time of all cores, in ticks, and how much of it the host gave to others. */
+  /** The CPU time of all cores in ticks, and how much of it the hypervisor gave to other guests. */
   readonly ticks?: { readonly all: number; readonly stolen: number };
 }
 
@@ -20,10 +20,10 @@ function numbersIn(path: string): readonly number[] {
   }
 }
 
-/** Columns of the line `cpu` in /proc/stat: user nice system idle iowait irq softirq steal, then guests, which user includes. */
+/** The `cpu` line of /proc/stat has user, nice, system, idle, iowait, irq, softirq and steal. Its later columns are part of user. */
 const COLUMNS = 8;
 
-/** Reads the counters of Linux; elsewhere all are absent. */
+/** Reads the counters from Linux's /proc. On other systems the result is empty. */
 export function systemTimes(): SystemTimes {
   const [, waited] = numbersIn('/proc/self/schedstat');
   const columns = numbersIn('/proc/stat').slice(0, COLUMNS);

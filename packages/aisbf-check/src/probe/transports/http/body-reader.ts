@@ -2,24 +2,24 @@ import { createHash, type Hash } from 'node:crypto';
 import { BODY_CAP } from '../../../record/body-cap.js';
 import { ItemReducer } from './item-reducer.js';
 
-/** How many times what may be held a response may be long, where most of it need not be held. */
-const MAX_TO_HELD = 8;
+/** A listing that is reduced while it arrives may be this many times longer than the memory limit. */
+const MAX_LISTING_FACTOR = 8;
 
-/** The length of a body of which not everything was kept, and its SHA-256: whether two were equal can still be told. */
+/** The size and SHA-256 of a body that was reduced. They still show whether two bodies were equal. */
 export interface Whole {
   readonly bytes: number;
   readonly sha256: string;
 }
 
-/** Takes a body as it comes. A long listing is reduced meanwhile; whatever else is long is held up to a limit. */
+/** Collects a response body up to a size limit. A long JSON listing is reduced to the wanted fields while it arrives. */
 export class BodyReader {
-  #pieces: Buffer[] = [];
+  #chunks: Buffer[] = [];
   #bytes = 0;
-  #long: { readonly hash: Hash; readonly items: ItemReducer } | undefined;
+  #listing: { readonly hash: Hash; readonly items: ItemReducer } | undefined;
 
   /**
-   * @param mostHeld bytes
-   * @param fields to keep of each item in a long listing; left out: the body is no listing, or all of it is wanted
+   * @param mostHeld the most bytes to keep in memory
+   * @param fields the fields to keep of each item in a long listing; undefined keeps the whole body
    */
   constructor(
     readonly mostHeld: number,
@@ -30,33 +30,33 @@ export class BodyReader {
     return this.#bytes;
   }
 
-  /** Takes the next piece. False: it is too long, and no more is wanted. */
-  add(piece: Buffer): boolean {
-    this.#bytes += piece.byteLength;
-    if (this.#long === undefined) {
-      this.#pieces.push(piece);
+  /** Adds the next chunk. Returns false if the body is too long and reading should stop. */
+  add(chunk: Buffer): boolean {
+    this.#bytes += chunk.byteLength;
+    if (this.#listing === undefined) {
+      this.#chunks.push(chunk);
       if (this.fields === undefined || this.#bytes <= BODY_CAP) return this.#bytes <= this.mostHeld;
-      this.#long = { hash: createHash('sha256'), items: new ItemReducer(this.fields) };
-      for (const earlier of this.#pieces) this.#reduce(earlier);
-      this.#pieces = [];
-    } else this.#reduce(piece);
-    return this.#long.items.held <= this.mostHeld && this.#bytes <= MAX_TO_HELD * this.mostHeld;
+      this.#listing = { hash: createHash('sha256'), items: new ItemReducer(this.fields) };
+      for (const earlier of this.#chunks) this.#reduce(earlier);
+      this.#chunks = [];
+    } else this.#reduce(chunk);
+    return this.#listing.items.held <= this.mostHeld && this.#bytes <= MAX_LISTING_FACTOR * this.mostHeld;
   }
 
-  /** All of it, where nothing was left out. */
+  /** The complete body, unless it was reduced. */
   get buffer(): Buffer {
-    return Buffer.concat(this.#pieces);
+    return Buffer.concat(this.#chunks);
   }
 
-  /** What was kept of a long listing, and how long it was; undefined where nothing was left out. */
+  /** Returns the reduced listing and the digest of the original, or undefined if the body was not reduced. */
   reduced(): { readonly text: string; readonly whole: Whole } | undefined {
-    if (this.#long === undefined) return undefined;
-    const { hash, items } = this.#long;
+    if (this.#listing === undefined) return undefined;
+    const { hash, items } = this.#listing;
     return { text: items.text, whole: { bytes: this.#bytes, sha256: hash.digest('hex') } };
   }
 
-  #reduce(piece: Buffer): void {
-    this.#long?.hash.update(piece);
-    this.#long?.items.add(piece);
+  #reduce(chunk: Buffer): void {
+    this.#listing?.hash.update(chunk);
+    this.#listing?.items.add(chunk);
   }
 }

@@ -1,38 +1,38 @@
 import type { DetailedPeerCertificate, PeerCertificate } from 'node:tls';
 import type { Certificate } from '../../../model/observation.js';
 
-/** Longer chains are no longer looked at: nobody issues them. */
-const MAX_CHAIN = 10;
+/** No authority issues longer chains. */
+const MAX_CHAIN_LENGTH = 10;
 
 type Name = PeerCertificate['subject'];
 
-/** `CN=ai.example, O=Example`; an empty name (all is in the alternative names) is told so. */
+/** Formats a name as `CN=ai.example, O=Example`. It is empty if the certificate has only alternative names. */
 function nameOf(name: Name | undefined): string {
   const parts = Object.entries(name ?? {}).map(([key, value]) => `${key}=${Array.isArray(value) ? value.join('+') : String(value)}`);
   return parts.length === 0 ? '(no name)' : parts.join(', ');
 }
 
-/** OpenSSL's `Nov 26 09:31:20 2026 GMT`. */
+/** Converts a date in OpenSSL's format, such as `Nov 26 09:31:20 2026 GMT`. */
 const isoOf = (date: string): string => {
   const ms = Date.parse(date);
   return Number.isNaN(ms) ? date : new Date(ms).toISOString();
 };
 
-const certificateOf = (one: PeerCertificate): Certificate => ({
-  subject: nameOf(one.subject),
-  issuer: nameOf(one.issuer),
-  altNames: one.subjectaltname?.split(', ') ?? [],
-  validFrom: isoOf(one.valid_from),
-  validTo: isoOf(one.valid_to),
-  fingerprint: one.fingerprint256.replaceAll(':', '').toLowerCase(),
+const certificateOf = (certificate: PeerCertificate): Certificate => ({
+  subject: nameOf(certificate.subject),
+  issuer: nameOf(certificate.issuer),
+  altNames: certificate.subjectaltname?.split(', ') ?? [],
+  validFrom: isoOf(certificate.valid_from),
+  validTo: isoOf(certificate.valid_to),
+  fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
 });
 
-/** A certificate and those above it, up to one that vouches for itself. */
-export function certificatesOf(own: DetailedPeerCertificate): readonly Certificate[] {
+/** Returns the chain from a server's certificate up to the self-signed root. */
+export function certificatesOf(leaf: DetailedPeerCertificate): readonly Certificate[] {
   const chain: Certificate[] = [];
-  let next: DetailedPeerCertificate | undefined = own;
-  // Node gives an empty object where none was shown, and one that is its own issuer at the top.
-  while (next?.fingerprint256 !== undefined && chain.length < MAX_CHAIN) {
+  let next: DetailedPeerCertificate | undefined = leaf;
+  // Node returns an empty object if the server sent no certificate, and makes the root its own issuer.
+  while (next?.fingerprint256 !== undefined && chain.length < MAX_CHAIN_LENGTH) {
     chain.push(certificateOf(next));
     next = next.issuerCertificate === next ? undefined : next.issuerCertificate;
   }

@@ -35,22 +35,22 @@ const isParserError = (thrown: unknown): boolean =>
 
 function classOfCode(code: string): ErrorClass | undefined {
   if (OUT_OF_RESOURCES.has(code)) return 'observer';
-  // It is only ours for a moment, and those are retried: what is left is a name that cannot be looked up.
+  // Temporary DNS failures have been retried by now, so this name cannot be resolved.
   if (code === LOOKUP_FAILED_FOR_NOW) return 'dns';
   if (TLS_CODE.test(code)) return 'tls';
   return code.startsWith('HPE_') ? 'protocol' : CLASS_OF_CODE[code];
 }
 
-/** As much of an outcome as an error tells. */
+/** The part of an outcome that follows from the error alone. */
 type Unanswered = Omit<Extract<Outcome, { kind: 'unanswered' }>, 'kind' | 'setting'>;
 
-/** Why no answer came, of an error thrown by undici. What is not known is taken for our own fault, never for the target's. */
+/** Classifies an error thrown by undici. An unknown error is blamed on this machine (class `observer`), never on the target. */
 export function classifyHttpError(thrown: unknown): Unanswered {
   const message = wordsOf(thrown);
   if (thrown instanceof ProxyError) return { class: 'proxy', message: thrown.message, proxy: { url: thrown.url, trouble: thrown.trouble } };
   if (isParserError(thrown)) return { class: 'protocol', message };
   if (WITHIN_HANDSHAKE.test(message)) return { class: 'tls', message };
-  // The most telling first: undici wraps the system's error in one of its own.
+  // undici wraps the system's error in a generic one (`closed`), so any other class is more specific.
   const classes = codesOf(thrown)
     .map(classOfCode)
     .filter((known) => known !== undefined);

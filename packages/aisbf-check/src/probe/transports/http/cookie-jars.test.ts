@@ -18,7 +18,7 @@ describe('cookies of a run', () => {
     expect(jars.header('a')).toBe('session=second-value');
   });
 
-  it('are secrets: whoever repeats one in an answer is redacted', () => {
+  it('are redacted if a response repeats them', () => {
     const redactor = new Redactor();
     new CookieJars(redactor).keep("desk's session", 'session=eyJsb2dnZWRfaW4.aBc.signature; path=/');
     expect(redactor.text('you sent eyJsb2dnZWRfaW4.aBc.signature')).not.toContain('eyJsb2dnZWRfaW4');

@@ -1,19 +1,19 @@
 import { Secret } from '../../../model/secret.js';
 import type { Redactor } from '../../../record/redact.js';
 
-/** Cookies of a run, by the name that requests call them by. A session in one is as good as a password: its value is a secret. */
+/** Holds the cookies of a run in named jars. A session cookie is as good as a password, so every value is redacted. */
 export class CookieJars {
   readonly #jars = new Map<string, Map<string, Secret>>();
 
   constructor(readonly redactor: Redactor) {}
 
-  /** What goes into the Cookie header, undefined for none. */
+  /** Returns the value of the Cookie header, or undefined if the jar is empty. */
   header(jar: string): string | undefined {
     const cookies = [...(this.#jars.get(jar) ?? [])];
     return cookies.length === 0 ? undefined : cookies.map(([name, value]) => `${name}=${value.reveal()}`).join('; ');
   }
 
-  /** Keeps what an answer set; a cookie that is set to nothing is forgotten. */
+  /** Stores the cookies that a response set. An empty value deletes the cookie. */
   keep(jar: string, setCookie: string | readonly string[] | undefined): void {
     const lines = setCookie === undefined ? [] : typeof setCookie === 'string' ? [setCookie] : setCookie;
     const cookies = this.#jars.get(jar) ?? new Map<string, Secret>();

@@ -1,4 +1,4 @@
-/** Why a request was ended by us. */
+/** The error with which this process aborts a request. */
 export class Ended extends Error {
   override readonly name = 'Ended';
   constructor(readonly why: 'deadline' | 'interrupted') {
@@ -6,7 +6,7 @@ export class Ended extends Error {
   }
 }
 
-/** A signal that aborts after `ms`, or when `signal` does. Disposing it removes every trace of it. */
+/** Provides a signal that aborts after `ms`, or when `outer` does. Disposing it removes its timer and listener. */
 export class Deadline implements Disposable {
   readonly #controller = new AbortController();
   readonly #timer: NodeJS.Timeout;

@@ -1,22 +1,22 @@
 import { Ended } from './deadline.js';
 import { type Extension, patientTimer, type WasStarvedFor } from './extendable-timer.js';
 
-/** What can be ended before its time. */
+/** A request that can be aborted. */
 export interface Endable {
   end(reason: Ended): void;
 }
 
 /**
- * Ends what is under way after its time ({@link patientTimer}), or when `outer` aborts. One listener stands for all of them: listeners that come and
- * go on one signal point to one another, and each that grew old would keep all that came after it, with their requests and answers.
+ * Aborts requests when their time is up or when `outer` aborts. All requests share one listener. The listeners of a signal form a linked
+ * list, so one that reached V8's old generation would keep all later ones alive, with their requests and responses.
  */
 export class Deadlines {
   /**
-   * Each at a place of its own. In a Set that goes on for long, what is taken out stays in tables that are given up, each of which points to
-   * the next: one that grew old would keep them all, and all requests.
+   * This is an array with reused slots and not a Set. A long-lived Set keeps deleted entries in a chain of abandoned hash tables, and one
+   * table in the old generation would keep all of them alive.
    */
-  readonly #underWay: (Endable | undefined)[] = [];
-  readonly #free: number[] = [];
+  readonly #inFlight: (Endable | undefined)[] = [];
+  readonly #freeSlots: number[] = [];
 
   constructor(
     readonly outer: AbortSignal,
@@ -25,26 +25,26 @@ export class Deadlines {
     outer.addEventListener(
       'abort',
       () => {
-        for (const endable of this.#underWay) endable?.end(new Ended('interrupted'));
+        for (const endable of this.#inFlight) endable?.end(new Ended('interrupted'));
       },
       { once: true },
     );
   }
 
   /**
-   * @param anyway true: for who cleans up, an interruption does not end it
-   * @returns what removes every trace of it
+   * @param isUninterruptible true for clean-up requests, which an interruption must not abort
+   * @returns a function that cancels the deadline
    */
-  start(endable: Endable, ms: number, anyway = false, extension?: Extension): () => void {
-    if (this.outer.aborted && !anyway) endable.end(new Ended('interrupted'));
-    const callOff = patientTimer(ms, this.wasStarvedFor, () => endable.end(new Ended('deadline')), extension);
-    const place = anyway ? undefined : (this.#free.pop() ?? this.#underWay.length);
-    if (place !== undefined) this.#underWay[place] = endable;
+  start(endable: Endable, ms: number, isUninterruptible = false, extension?: Extension): () => void {
+    if (this.outer.aborted && !isUninterruptible) endable.end(new Ended('interrupted'));
+    const cancelTimer = patientTimer(ms, this.wasStarvedFor, () => endable.end(new Ended('deadline')), extension);
+    const slot = isUninterruptible ? undefined : (this.#freeSlots.pop() ?? this.#inFlight.length);
+    if (slot !== undefined) this.#inFlight[slot] = endable;
     return () => {
-      callOff();
-      if (place === undefined) return;
-      this.#underWay[place] = undefined;
-      this.#free.push(place);
+      cancelTimer();
+      if (slot === undefined) return;
+      this.#inFlight[slot] = undefined;
+      this.#freeSlots.push(slot);
     };
   }
 }

@@ -16,11 +16,11 @@ it.each([
   expect(decodeBody(body, encoding, LIMIT)).toEqual({ text });
 });
 
-it('one that is longer than allowed when it is unpacked is not given', () => {
+it('a body that exceeds the limit when decoded gives undefined', () => {
   const body = gzipSync('a'.repeat(LIMIT + 1));
   expect(decodeBody(body, 'gzip', LIMIT)).toBeUndefined();
 });
 
-it('one that is not what its header says is marked', () => {
+it('a body that does not match its header is marked undecodable', () => {
   expect(decodeBody(Buffer.from(text), 'gzip', LIMIT)).toEqual({ text, undecodable: true });
 });

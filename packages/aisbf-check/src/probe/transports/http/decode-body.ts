@@ -10,11 +10,11 @@ const DECODERS: ReadonlyMap<string, Decode> = new Map<string, Decode>([
 ]);
 
 /**
- * The text of a body. Some proxies encode it unasked: every client reads that, so it is no failure.
+ * Decodes a body to text. Some proxies compress it although the request did not ask for that. Every client handles this, so it is no failure.
  *
  * @param encoding the `content-encoding` header
- * @param maxBytes of the text
- * @returns undefined where the text is longer; a body that is not what the header says stays as it came, and is marked
+ * @param maxBytes the limit for the decoded text
+ * @returns undefined if the text exceeds the limit; a body that does not match its header is returned as it is, marked `undecodable`
  */
 export function decodeBody(
   body: Buffer,

@@ -8,10 +8,10 @@ import { sharedLookup } from './dns-cache.js';
 import type { HttpTarget } from './http-target.js';
 
 const MAX_HEADER_BYTES = 64 * 1024;
-/** Shorter than what common servers keep a connection for, so that we end an idle one before they do. */
+/** This is shorter than the keep-alive time of common servers, so this side closes an idle connection first. */
 const KEEP_ALIVE_MS = 2_000;
 
-/** Connections to one place each, through the declared proxy or none: those of the environment do not count by themselves. */
+/** Keeps one undici connection pool per target. It uses the declared proxy only, and does not read proxy variables itself. */
 export class Dispatchers {
   readonly #pools = new Map<string, Promise<Dispatcher>>();
   readonly #retired = new Set<Promise<Dispatcher>>();
@@ -19,31 +19,31 @@ export class Dispatchers {
 
   constructor(readonly limits: Limits) {}
 
-  /** The shared pool of a place. @throws where a file of its TLS settings cannot be read */
-  pool(place: HttpTarget): Promise<Dispatcher> {
-    const key = keyOf(place);
+  /** Returns the shared pool of a target. @throws if a file of its TLS settings cannot be read */
+  pool(target: HttpTarget): Promise<Dispatcher> {
+    const key = keyOf(target);
     const known = this.#pools.get(key);
     if (known) return known;
-    const made = this.#open(place, this.limits.perNode);
-    this.#pools.set(key, made);
-    return made;
+    const pool = this.#open(target, this.limits.perNode);
+    this.#pools.set(key, pool);
+    return pool;
   }
 
   /**
-   * From now on a place is asked over new connections; what is under way goes on. Released nodes close a connection after an answer that
-   * told of an unhandled error, without saying so: whoever came next on it would be told of a node that drops connections.
+   * Makes later requests to a target use new connections; requests in flight continue. After an unhandled error, released nodes close the
+   * connection without announcing it. The next request on it would wrongly show a node that drops connections.
    */
-  retire(place: HttpTarget): void {
-    const key = keyOf(place);
+  retire(target: HttpTarget): void {
+    const key = keyOf(target);
     const pool = this.#pools.get(key);
     if (!pool) return;
     this.#pools.delete(key);
     this.#retired.add(pool);
   }
 
-  /** A connection of its own, from that address of this machine where one is given; whoever asks for it closes it. */
-  single(place: HttpTarget, localAddress?: string): Promise<Dispatcher> {
-    return this.#open(place, 1, localAddress);
+  /** Opens a separate connection, optionally from a given local address. The caller must close it. */
+  single(target: HttpTarget, localAddress?: string): Promise<Dispatcher> {
+    return this.#open(target, 1, localAddress);
   }
 
   /** Ends every connection at once. */
@@ -52,9 +52,9 @@ export class Dispatchers {
     await Promise.all(pools.map((pool) => (pool.status === 'fulfilled' ? pool.value.destroy() : undefined)));
   }
 
-  async #open(place: HttpTarget, connections: number, localAddress?: string): Promise<Dispatcher> {
-    // Whom requests are handed to: the place, or the proxy that stands for it.
-    const origin = place.route?.kind === 'forward' ? place.route.proxy.url : place.url.origin;
+  async #open(target: HttpTarget, connections: number, localAddress?: string): Promise<Dispatcher> {
+    // A forwarding proxy receives the requests in place of the target.
+    const origin = target.route?.kind === 'forward' ? target.route.proxy.url : target.url.origin;
     return new Pool(origin, {
       connections,
       ...omitUndefined({ localAddress }),
@@ -65,9 +65,9 @@ export class Dispatchers {
       bodyTimeout: this.limits.bodyTimeoutMs,
       keepAliveTimeout: KEEP_ALIVE_MS,
       keepAliveMaxTimeout: KEEP_ALIVE_MS,
-      connect: await connectorTo(place, this.limits, this.#lookup),
+      connect: await connectorTo(target, this.limits, this.#lookup),
     });
   }
 }
 
-const keyOf = oncePer((place: HttpTarget): string => JSON.stringify([place.url.origin, place.host, place.tls]));
+const keyOf = oncePer((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));

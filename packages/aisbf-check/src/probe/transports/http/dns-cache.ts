@@ -2,31 +2,33 @@ import { type LookupAddress, lookup } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 
 /**
- * Name lookup with an answer per name kept for the run, and one lookup per name at a time. Lookups run in a pool of four threads:
- * one name that cannot be resolved, asked for by every request, would otherwise starve those of the good nodes.
+ * Returns a DNS lookup that resolves each name once per run. Node runs lookups in a pool of 4 threads, so repeated lookups of one
+ * unresolvable name would otherwise delay those of healthy nodes.
  */
 export function sharedLookup(): LookupFunction {
-  const known = new Map<string, Promise<readonly LookupAddress[]>>();
+  const cache = new Map<string, Promise<readonly LookupAddress[]>>();
   const addressesOf = (hostname: string): Promise<readonly LookupAddress[]> => {
-    const waiting = known.get(hostname);
-    if (waiting) return waiting;
-    const sent = new Promise<readonly LookupAddress[]>((resolve, reject) => {
+    const cached = cache.get(hostname);
+    if (cached) return cached;
+    const pending = new Promise<readonly LookupAddress[]>((resolve, reject) => {
       lookup(hostname, { all: true }, (error, addresses) => {
-        // Not kept: the observer's own resolver may work again in a moment.
-        if (error) known.delete(hostname);
+        // A failure is not cached, because the local resolver may recover.
+        if (error) cache.delete(hostname);
         if (error) reject(error);
         else resolve(addresses);
       });
     });
-    known.set(hostname, sent);
-    return sent;
+    cache.set(hostname, pending);
+    return pending;
   };
   return (hostname, options, callback) => {
     addressesOf(hostname).then(
       (addresses) => {
-        const fitting = addresses.filter(({ family }) => !options.family || options.family === family || options.family === `IPv${family}`);
-        const [first] = fitting;
-        if (options.all) callback(null, [...fitting]);
+        const matching = addresses.filter(
+          ({ family }) => !options.family || options.family === family || options.family === `IPv${family}`,
+        );
+        const [first] = matching;
+        if (options.all) callback(null, [...matching]);
         else if (first) callback(null, first.address, first.family);
         else callback(Object.assign(new Error(`no fitting address of ${hostname}`), { code: 'ENOTFOUND' }), '', 0);
       },

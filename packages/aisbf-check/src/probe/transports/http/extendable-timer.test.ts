@@ -16,7 +16,7 @@ test.each([
   expect(work).toHaveBeenCalledOnce();
 });
 
-test.each([50, 150])('called off after %i ms, nothing happens', (afterMs) => {
+test.each([50, 150])('a timer that is cancelled after %i ms does not fire', (afterMs) => {
   const work = vi.fn();
   const callOff = patientTimer(100, () => true, work);
   vi.advanceTimersByTime(afterMs);

@@ -1,14 +1,14 @@
-/** Whether this machine was too busy for a reliable result for the last so many milliseconds. */
+/** Returns true if this process was starved of CPU during the last `lastMs` milliseconds. */
 export type WasStarvedFor = (lastMs: number) => boolean;
 
 /** Returns how many more milliseconds a request gets when a limit of `limitMs` has passed; 0 ends it. */
 export type Extension = (limitMs: number) => number;
 
 /**
- * Does something after `ms`, or after twice as long where this machine was too busy until then.
+ * Calls `work` after `ms`, or after twice as long if this process was starved of CPU meanwhile.
  *
  * @param extension may postpone it further
- * @returns what calls it off
+ * @returns a function that cancels the timer
  */
 export function patientTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {
   const expire = (): void => {

@@ -20,12 +20,12 @@ import { type ProxyError, refusedForward } from './proxy-error.js';
 import { forwardHeaders } from './proxy-route.js';
 import { type Head, type Received, Transfer } from './transfer.js';
 
-/** Linux takes every address of 127.0.0.0/8 for its own; others have only the first. */
+/** Linux treats all of 127.0.0.0/8 as local. Other systems have only 127.0.0.1. */
 const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
 
 /**
- * Another address of this machine for a place on its loopback; undefined: the system's choice. Balancers that go by the client's network look at
- * the first three numbers of an address (`ip_hash` of nginx), so these differ, and in no order that such a sum could cancel out.
+ * Returns the local address of the nth simulated client for a target on loopback, or undefined to let the system choose. Balancers that
+ * hash the client's network use the first 3 octets (nginx's `ip_hash`), so those are pseudo-random.
  */
 export function sourceAddress({ url, route }: HttpTarget, nth: number | undefined): string | undefined {
   if (nth === undefined || route !== undefined || !HAS_ALL_OF_LOOPBACK || !/^127(\.\d+){3}$/.test(url.hostname)) return undefined;
@@ -33,7 +33,7 @@ export function sourceAddress({ url, route }: HttpTarget, nth: number | undefine
   return `127.${second}.${third}.${1 + (nth % 250)}`;
 }
 
-const MAX_NAME = 200;
+const MAX_UPSTREAM_NAME_LENGTH = 200;
 
 function namesOf(node: ClusterNode): readonly string[] {
   const { host, hostname, port, protocol } = new URL(node.url);
@@ -41,62 +41,62 @@ function namesOf(node: ClusterNode): readonly string[] {
   return [node.id, host, withPort, ...(node.upstream === undefined ? [] : [node.upstream])];
 }
 
-/** Who answered, as the balancer's header has it. After a failover nginx lists all it tried: the last one answered. */
+/** Reads from the balancer's header which node responded. After a failover nginx lists every node that it tried, and the last one responded. */
 function servedBy(headers: Readonly<Record<string, string>>, cluster: Cluster): Pick<HttpResponse, 'servedBy'> {
-  const raw = headers[cluster.entry?.upstreamHeader?.toLowerCase() ?? '']?.trim().slice(0, MAX_NAME);
+  const raw = headers[cluster.entry?.upstreamHeader?.toLowerCase() ?? '']?.trim().slice(0, MAX_UPSTREAM_NAME_LENGTH);
   if (!raw) return {};
   const last = raw.split(',').at(-1)?.trim() ?? raw;
   const node = cluster.nodes.find((candidate) => namesOf(candidate).some((name) => name === raw || name === last));
   return { servedBy: { raw, ...(node ? { node: node.id } : {}) } };
 }
 
-/** Longest header value and most headers that are kept: odd servers send more than anybody wants to read. */
-const MAX_VALUE = 2048;
+/** These limits keep a misbehaving server from bloating the record. */
+const MAX_HEADER_VALUE_LENGTH = 2048;
 const MAX_HEADERS = 64;
 
-const cut = (text: string): string => (text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text);
+const truncate = (text: string): string => (text.length > MAX_HEADER_VALUE_LENGTH ? `${text.slice(0, MAX_HEADER_VALUE_LENGTH)}…` : text);
 
-/** Lower-case names, several values joined, bounded. */
+/** Returns the headers with lower-case names, repeated values joined, and within the limits above. */
 function readHeaders(raw: Readonly<Record<string, string | readonly string[] | undefined>>): Record<string, string> {
   const kept: Record<string, string> = {};
   let left = MAX_HEADERS;
   for (const name of Object.keys(raw)) {
     if (left-- === 0) break;
     const value = raw[name];
-    if (value !== undefined) kept[name.toLowerCase()] = cut(typeof value === 'string' ? value : value.join(', '));
+    if (value !== undefined) kept[name.toLowerCase()] = truncate(typeof value === 'string' ? value : value.join(', '));
   }
   return kept;
 }
 
-/** An outcome, and what was thrown where no answer came (for the decision whether to ask again). */
+/** The outcome of one attempt. `thrown` is the error if no response came, and decides whether to retry. */
 export interface Tried {
   readonly outcome: Outcome;
   readonly thrown?: unknown;
 }
 
 export interface HowToSend {
-  /** For who cleans up: an interruption does not end it. */
+  /** True for clean-up requests, which an interruption must not abort. */
   readonly anyway?: boolean;
-  /** Left out: the limits of the cluster file. */
+  /** The default is the limits of the cluster file. */
   readonly timeouts?: Timeouts;
   /** A shorter wait for the headers, for a target that has timed out before. */
   readonly headersTimeoutMs?: number | undefined;
   readonly extension?: Extension | undefined;
-  /** In place of our own, which then goes into `x-aisbf-check`, so that logs can still tell probes from applications. */
+  /** Replaces our User-Agent. Ours then goes into `x-aisbf-check`, so that logs can still distinguish probes from applications. */
   readonly userAgent?: string | undefined;
 }
 
-/** Asks nodes, the balancer and neighbours. Redirects are answers: none is followed, so no token goes to another origin. */
+/** Sends HTTP requests to nodes, the balancer and neighbouring clusters. It follows no redirect, so no token goes to another origin. */
 export class HttpProbe {
   readonly #dispatchers: Dispatchers;
   readonly #jars: CookieJars;
   readonly #deadlines: Deadlines;
-  readonly #places = new Map<string, HttpTarget>();
+  readonly #targets = new Map<string, HttpTarget>();
 
   /**
-   * @param signal ends what is under way
-   * @param readWhole whether more than {@link LISTED_FIELDS} may be read of what is returned there
-   * @param wasStarvedFor whether this machine was too busy for a reliable result for so many milliseconds: every limit is doubled then
+   * @param signal aborts the requests in flight
+   * @param readWhole returns true for paths whose listings must not be reduced to {@link LISTED_FIELDS}
+   * @param wasStarvedFor returns true if this process was starved of CPU, which doubles every time-out
    */
   constructor(
     readonly cluster: Cluster,
@@ -112,32 +112,32 @@ export class HttpProbe {
   }
 
   /**
-   * Sends once. The answer is as it came: not yet redacted nor cut.
+   * Sends a request once. The response is not yet redacted or truncated.
    *
    * @throws {NeedMissing}
    */
-  async send(recorded: HttpRequest, traceparent: string, how: HowToSend = {}): Promise<Tried> {
+  async send(recorded: HttpRequest, traceparent: string, sendOptions: HowToSend = {}): Promise<Tried> {
     const request = withSecretsInRequest(recorded, this.tokens.redactor);
-    const { anyway = false, timeouts = plainTimeouts(this.cluster.limits), headersTimeoutMs, extension, userAgent } = how;
+    const { anyway = false, timeouts = plainTimeouts(this.cluster.limits), headersTimeoutMs, extension, userAgent } = sendOptions;
     const headersWithinMs = Math.min(headersTimeoutMs ?? Number.POSITIVE_INFINITY, timeouts.headersTimeoutMs.ms);
-    const place = this.#place(request.to);
-    const headers = this.#headers(request, place, traceparent);
+    const target = this.#targetOf(request.to);
+    const headers = this.#headers(request, target, traceparent);
     if (userAgent !== undefined && request.headers?.['user-agent'] === undefined)
       Object.assign(headers, { 'user-agent': userAgent, 'x-aisbf-check': this.userAgent });
     const transfer = new Transfer(
       this.cluster.limits.maxBodyBytes,
-      (head) => this.#learn(request, place, head),
+      (head) => this.#onHead(request, target, head),
       this.wasStarvedFor,
       this.#fieldsOf(request),
     );
     try {
       const dispatcher = await (request.fresh
-        ? this.#dispatchers.single(place, sourceAddress(place, request.fromAddress))
-        : this.#dispatchers.pool(place));
+        ? this.#dispatchers.single(target, sourceAddress(target, request.fromAddress))
+        : this.#dispatchers.pool(target));
       const clear = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, anyway, extension);
       try {
-        const options = this.#request(request, place, headers, timeouts.bodyTimeoutMs.ms);
-        return { outcome: this.#outcomeOf(request, place, await transfer.over(dispatcher, options, headersWithinMs, extension)) };
+        const options = this.#request(request, target, headers, timeouts.bodyTimeoutMs.ms);
+        return { outcome: this.#outcomeOf(request, target, await transfer.over(dispatcher, options, headersWithinMs, extension)) };
       } finally {
         clear();
         if (request.fresh) await dispatcher.destroy();
@@ -147,10 +147,10 @@ export class HttpProbe {
     }
   }
 
-  #place(to: Destination): HttpTarget {
+  #targetOf(to: Destination): HttpTarget {
     const name = destinationName(to);
-    const known = this.#places.get(name) ?? placeOf(to, this.cluster);
-    this.#places.set(name, known);
+    const known = this.#targets.get(name) ?? placeOf(to, this.cluster);
+    this.#targets.set(name, known);
     return known;
   }
 
@@ -160,13 +160,13 @@ export class HttpProbe {
 
   #request(
     request: HttpRequest,
-    place: HttpTarget,
+    target: HttpTarget,
     headers: Readonly<Record<string, string>>,
     bodyTimeout: number,
   ): Dispatcher.DispatchOptions {
     return {
-      origin: place.origin,
-      path: place.route?.kind === 'forward' ? `${place.origin}${pathBelow(place, request.path)}` : pathBelow(place, request.path),
+      origin: target.origin,
+      path: target.route?.kind === 'forward' ? `${target.origin}${pathBelow(target, request.path)}` : pathBelow(target, request.path),
       method: request.method,
       headers,
       reset: request.fresh ?? false,
@@ -175,20 +175,20 @@ export class HttpProbe {
     };
   }
 
-  /** As soon as the head is there, whatever comes of the body. */
-  #learn({ jar }: HttpRequest, place: HttpTarget, { status, headers }: Head): void {
-    if (ofProxy(place, { status, headers }) !== undefined) return;
+  /** Runs as soon as status and headers have arrived, even if the body then fails. */
+  #onHead({ jar }: HttpRequest, target: HttpTarget, { status, headers }: Head): void {
+    if (proxyErrorIn(target, { status, headers }) !== undefined) return;
     if (jar !== undefined) this.#jars.keep(jar, headers['set-cookie']);
-    if (status >= 500) this.#dispatchers.retire(place);
+    if (status >= 500) this.#dispatchers.retire(target);
   }
 
-  #outcomeOf({ to }: HttpRequest, place: HttpTarget, { status, headers: raw, headersMs, body, arrivalsMs }: Received): Outcome {
-    const refused = ofProxy(place, { status, headers: raw });
+  #outcomeOf({ to }: HttpRequest, target: HttpTarget, { status, headers: raw, headersMs, body, arrivalsMs }: Received): Outcome {
+    const refused = proxyErrorIn(target, { status, headers: raw });
     if (refused !== undefined) return unanswered(refused, true);
     if (body.kind === 'too-large') {
       const { maxBodyBytes } = this.cluster.limits;
-      const what = body.packed === true ? `${body.bytes} encoded bytes, decoded too many` : `${body.bytes} bytes had come, and no end`;
-      const message = `${what} (status ${status}, limits.maxBodyBytes ${maxBodyBytes})`;
+      const size = body.packed === true ? `${body.bytes} encoded bytes, decoded too many` : `${body.bytes} bytes had come, and no end`;
+      const message = `${size} (status ${status}, limits.maxBodyBytes ${maxBodyBytes})`;
       return { kind: 'unanswered', class: 'too-large', message };
     }
     const headers = readHeaders(raw);
@@ -202,7 +202,7 @@ export class HttpProbe {
     return { kind: 'answered', answer: { kind: 'http', ...response, ...incomplete, ...streamed, ...served } };
   }
 
-  /** What is read of each item, where a listing is asked for and nobody but our own checks reads it. */
+  /** Returns the fields to keep of each item if the response is a listing that only built-in checks read. */
   #fieldsOf({ method, path, step }: HttpRequest): ReadonlySet<string> | undefined {
     return method !== 'GET' || step !== undefined || this.readWhole(path) ? undefined : LISTED_FIELDS;
   }
@@ -214,10 +214,10 @@ export class HttpProbe {
     return body === undefined ? null : JSON.stringify(body).padEnd(bodyBytes);
   }
 
-  #headers(request: HttpRequest, place: HttpTarget, traceparent: string): Record<string, string> {
+  #headers(request: HttpRequest, target: HttpTarget, traceparent: string): Record<string, string> {
     const token = this.tokens.bearer(request.bearer);
     const cookie = request.jar === undefined ? undefined : this.#jars.header(request.jar);
-    // Encoding would cost time on both sides, and hide when the pieces of a stream were made.
+    // Compression would cost time on both sides, and hide when the chunks of a stream were produced.
     const headers: Record<string, string> = {
       traceparent,
       accept: request.form === undefined ? 'application/json' : 'text/html',
@@ -226,17 +226,17 @@ export class HttpProbe {
     };
     if (request.body !== undefined) headers['content-type'] = 'application/json';
     if (request.form !== undefined) headers['content-type'] = 'application/x-www-form-urlencoded';
-    if (place.host !== undefined) headers.host = place.host;
+    if (target.host !== undefined) headers.host = target.host;
     if (cookie !== undefined) headers.cookie = cookie;
     Object.assign(headers, request.headers);
     if (token !== undefined) headers.authorization = `Bearer ${token.reveal()}`;
-    if (place.route?.kind === 'forward') Object.assign(headers, forwardHeaders(place.url, place.route.proxy));
+    if (target.route?.kind === 'forward') Object.assign(headers, forwardHeaders(target.url, target.route.proxy));
     return headers;
   }
 }
 
-/** The answer of a proxy that was handed the request, where it is its own. */
-const ofProxy = ({ route, origin }: HttpTarget, { status, headers }: Pick<Head, 'status' | 'headers'>): ProxyError | undefined =>
+/** Returns an error if the response came from the forwarding proxy itself and not from the target. */
+const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<Head, 'status' | 'headers'>): ProxyError | undefined =>
   route?.kind === 'forward' ? refusedForward(route.proxy, origin, status, readHeaders(headers)) : undefined;
 
 function unanswered(thrown: unknown, headersSeen: boolean): Outcome {

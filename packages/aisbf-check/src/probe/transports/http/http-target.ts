@@ -4,13 +4,13 @@ import type { Destination } from '../../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
 import { type Route, routeTo } from './proxy-route.js';
 
-/** Where a destination is and how it is spoken to. */
+/** The address and connection settings of a node, the balancer or a neighbouring cluster. */
 export interface HttpTarget {
   readonly url: URL;
   readonly origin: string;
   readonly host?: string;
   readonly tls?: Tls;
-  /** Through which proxy; left out: directly. */
+  /** The proxy to use. Without it the connection is direct. */
   readonly route?: Route;
 }
 
@@ -20,7 +20,7 @@ interface Declared {
   readonly tls?: Tls;
 }
 
-function placeAt({ url, host, tls }: Declared, { proxy }: Cluster): HttpTarget {
+function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTarget {
   const route = routeTo(url, host, proxy);
   return {
     url: new URL(url),
@@ -29,30 +29,30 @@ function placeAt({ url, host, tls }: Declared, { proxy }: Cluster): HttpTarget {
   };
 }
 
-/** @throws {NeedMissing} where the cluster file has no such place, or says to leave it alone */
+/** Looks up a destination in the cluster file. @throws {NeedMissing} if it is not declared, or is a drained node */
 export function placeOf(to: Destination, cluster: Cluster): HttpTarget {
   if (to.kind === 'balancer') {
     if (!cluster.entry) throw new NeedMissing('no entry (balancer) is declared');
-    return placeAt(cluster.entry, cluster);
+    return toHttpTarget(cluster.entry, cluster);
   }
   if (to.kind === 'neighbour') {
     const probe = cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     if (!probe) throw new NeedMissing(`no probe of the neighbour ${to.name} is declared`);
-    return placeAt(probe, cluster);
+    return toHttpTarget(probe, cluster);
   }
   const node = cluster.nodes.find((candidate) => candidate.id === to.id);
   if (!node) throw new NeedMissing(`no node ${to.id} is declared`);
   if (node.drain) throw new NeedMissing(`the node ${to.id} is drained`);
-  return placeAt(node, cluster);
+  return toHttpTarget(node, cluster);
 }
 
-/** A path that goes over the wire as it is written: nothing to encode, no step up or down. */
-const PLAIN = /^\/(?!\/)[\w\-~%?=&,:@+/]*$/;
+/** Matches a path that can be sent as written: it needs no encoding and has no dot segments. */
+const PLAIN_PATH = /^\/(?!\/)[\w\-~%?=&,:@+/]*$/;
 
-/** Path below the place's own, so that a base address with a path works. It is never resolved against another origin. */
-export function pathBelow(place: HttpTarget, path: string): string {
-  const whole = `${place.url.pathname.replace(/\/$/, '')}${path.startsWith('/') ? '' : '/'}${path}`;
-  if (PLAIN.test(whole)) return whole;
-  const { pathname, search } = new URL(`${place.origin}${whole}`);
+/** Appends a path to the target's base URL, which may have a path itself. The result can never point to another origin. */
+export function pathBelow(target: HttpTarget, path: string): string {
+  const fullPath = `${target.url.pathname.replace(/\/$/, '')}${path.startsWith('/') ? '' : '/'}${path}`;
+  if (PLAIN_PATH.test(fullPath)) return fullPath;
+  const { pathname, search } = new URL(`${target.origin}${fullPath}`);
   return `${pathname}${search}`;
 }

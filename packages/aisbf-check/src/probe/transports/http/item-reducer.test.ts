@@ -27,12 +27,12 @@ const WANTED = {
   rotations: { chat: { models: [{ name: 'm' }], other: 1 } },
 };
 
-test.each([undefined, 2])('of items only wanted fields are kept, wherever the text is cut (indentation %s)', (indentation) => {
+test.each([undefined, 2])('only the wanted fields of items are kept, wherever the text is split (indentation %s)', (indentation) => {
   const text = JSON.stringify(LISTING, null, indentation);
   for (let bytes = 1; bytes < Buffer.byteLength(text) + 1; bytes++) expect(JSON.parse(reduced(text, bytes)), `${bytes}`).toEqual(WANTED);
 });
 
-test('what is no JSON stays no JSON', () => {
+test('invalid JSON stays invalid', () => {
   for (const text of ['{"data":[{"id":1,}]}', '{"data":[{"id":1}', '{"data":[{"id":"1}]}'])
     expect(() => JSON.parse(reduced(text, 5))).toThrow();
 });

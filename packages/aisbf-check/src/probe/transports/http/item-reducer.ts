@@ -9,20 +9,20 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
 /**
- * Reads a JSON text piece by piece and keeps of each object in a list only the fields that are wanted. The rest of the text stays as it is, so
- * that a listing of many megabytes is judged as any other, and is never held as a whole.
+ * Reads JSON chunk by chunk, and keeps only the wanted fields of each object in an array. All other text is unchanged. So checks can read a
+ * listing of many megabytes like any other, and it is never held in memory as a whole.
  */
 export class ItemReducer {
   readonly #fields: ReadonlySet<string>;
   readonly #decoder = new StringDecoder('utf8');
   #text = '';
   #levels = 0;
-  /** Level of the outermost list that is open; 0: none is. */
+  /** The nesting level of the outermost open array, or 0 outside arrays. */
   #listLevel = 0;
   #inString = false;
-  /** The last piece ended within a string, after a backslash that stands for itself. */
+  /** True if the last chunk ended inside a string, right after a backslash that escapes the next character. */
   #isEscaped = false;
-  /** What came of the item that is open; undefined: none is. */
+  /** The bytes of the current item so far, or undefined between items. */
   #item: Buffer[] | undefined;
   #itemBytes = 0;
   #isTooDeep = false;
@@ -31,38 +31,38 @@ export class ItemReducer {
     this.#fields = fields;
   }
 
-  /** How much is held, roughly in bytes. */
+  /** The approximate number of bytes in memory. */
   get held(): number {
     return this.#text.length + this.#itemBytes;
   }
 
-  /** What is left of the text so far; it ends where it is nested too deeply to be read. */
+  /** The reduced text so far. It stops where the nesting became too deep. */
   get text(): string {
     return `${this.#text}${Buffer.concat(this.#item ?? []).toString('utf8')}${this.#decoder.end()}`;
   }
 
-  add(piece: Buffer): void {
+  add(chunk: Buffer): void {
     if (this.#isTooDeep) return;
-    /** Where that begins which was not yet taken over. */
+    // Bytes before `from` are already copied.
     let from = 0;
-    let at = 0;
-    while (at < piece.length) {
+    let position = 0;
+    while (position < chunk.length) {
       if (this.#inString) {
-        at = this.#pastString(piece, at);
+        position = this.#pastString(chunk, position);
         continue;
       }
-      const code = piece[at++];
+      const code = chunk[position++];
       if (code === QUOTE) this.#inString = true;
       else if (code === OPEN_OBJECT || code === OPEN_LIST) {
         if (code === OPEN_OBJECT && this.#item === undefined && this.#listLevel > 0 && this.#levels === this.#listLevel) {
-          this.#take(piece.subarray(from, at - 1));
+          this.#append(chunk.subarray(from, position - 1));
           this.#item = [];
-          from = at - 1;
+          from = position - 1;
         }
         this.#levels++;
         if (code === OPEN_LIST && this.#listLevel === 0) this.#listLevel = this.#levels;
         if (this.#levels > MAX_JSON_LEVELS) {
-          this.#take(piece.subarray(from, at));
+          this.#append(chunk.subarray(from, position));
           this.#isTooDeep = true;
           return;
         }
@@ -70,21 +70,21 @@ export class ItemReducer {
         if (code === CLOSE_LIST && this.#levels === this.#listLevel) this.#listLevel = 0;
         this.#levels--;
         if (code === CLOSE_OBJECT && this.#item !== undefined && this.#levels === this.#listLevel) {
-          this.#take(piece.subarray(from, at));
-          from = at;
+          this.#append(chunk.subarray(from, position));
+          from = position;
           this.#endItem();
         }
       }
     }
-    this.#take(piece.subarray(from));
+    this.#append(chunk.subarray(from));
   }
 
-  /** Where the string that is open ends in this piece, or the piece itself. */
-  #pastString(piece: Buffer, from: number): number {
-    const quote = piece.indexOf(QUOTE, from);
-    const end = quote === -1 ? piece.length : quote;
+  /** Returns the position after the closing quote of the current string, or the end of the chunk if the string continues. */
+  #pastString(chunk: Buffer, from: number): number {
+    const quote = chunk.indexOf(QUOTE, from);
+    const end = quote === -1 ? chunk.length : quote;
     let before = end;
-    while (before > from && piece[before - 1] === BACKSLASH) before--;
+    while (before > from && chunk[before - 1] === BACKSLASH) before--;
     const isOdd = (end - before) % 2 === 1;
     const isEscaped = before === from && this.#isEscaped ? !isOdd : isOdd;
     this.#isEscaped = quote === -1 && isEscaped;
@@ -93,7 +93,7 @@ export class ItemReducer {
     return quote + 1;
   }
 
-  #take(part: Buffer): void {
+  #append(part: Buffer): void {
     if (part.length === 0) return;
     if (this.#item === undefined) this.#text += this.#decoder.write(part);
     else {
@@ -115,7 +115,7 @@ export class ItemReducer {
       const wanted = Object.entries(item ?? {}).filter(([name]) => this.#fields.has(name));
       return JSON.stringify(Object.fromEntries(wanted));
     } catch {
-      // No JSON: it stays as it is, so that the whole is seen to be none.
+      // Invalid JSON is kept, so that the whole body still fails to parse.
       return text;
     }
   }

@@ -2,14 +2,14 @@ import type { ProxyServer } from '../../../cluster-file/cluster.js';
 import type { ProxyTrouble } from '../../../model/observation.js';
 import { codesOf, wordsOf } from '../error-codes.js';
 
-/** What came of a way through a proxy: why it ended there, and what to do. */
+/** Why a request stopped at the proxy, and what the user should do. */
 interface Refusal {
   readonly trouble: ProxyTrouble;
   readonly why: string;
   readonly please: string;
 }
 
-/** The declared proxy did not let a probe through. Whoever was to be asked has no part in it: it was not reached. */
+/** The declared proxy did not let a probe through. The target was never reached, so it is not at fault. */
 export class ProxyError extends Error {
   override readonly name = 'ProxyError';
   readonly trouble: ProxyTrouble;
@@ -25,9 +25,9 @@ export class ProxyError extends Error {
   }
 }
 
-const GATEWAY: ReadonlySet<number> = new Set([502, 503, 504]);
+const GATEWAY_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 
-/** No connection to the proxy itself. */
+/** Returns the error for a failed connection to the proxy itself. */
 export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: unknown): ProxyError =>
   new ProxyError(
     url,
@@ -40,7 +40,7 @@ export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: un
     cause,
   );
 
-/** It took the request for a way to the target, and gave no answer that can be used. */
+/** Returns the error for a proxy that accepted the connection but gave no usable response to CONNECT. */
 export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknown): ProxyError {
   const isLate = codesOf(cause).includes('UND_ERR_HEADERS_TIMEOUT');
   return new ProxyError(
@@ -57,55 +57,55 @@ export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknow
   );
 }
 
-function refusalOf(status: number, said: string, hasLogin: boolean): Refusal {
+function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   if (status === 407)
     return {
       trouble: 'credentials',
-      why: hasLogin ? `it rejects the credentials (${said})` : `it demands credentials (${said})`,
+      why: hasLogin ? `it rejects the credentials (${detail})` : `it demands credentials (${detail})`,
       please: hasLogin
         ? 'correct user and password of the proxy'
         : `give them in its address, http://USER:\${NAME}@HOST:PORT, NAME being a variable`,
     };
-  if (GATEWAY.has(status))
+  if (GATEWAY_STATUSES.has(status))
     return {
       trouble: 'target-unreachable',
-      why: `it could not reach it (${said})`,
+      why: `it could not reach it (${detail})`,
       please: "see from the proxy's machine whether that address can be reached, or name the host in noProxy",
     };
   if (status >= 400 && status < 500)
     return {
       trouble: 'denied',
-      why: `it denies access (${said})`,
+      why: `it denies access (${detail})`,
       please: 'have the proxy allow that host and port, or name the host in noProxy',
     };
-  return { trouble: 'failed', why: `its response is unexpected (${said})`, please: 'read its log' };
+  return { trouble: 'failed', why: `its response is unexpected (${detail})`, please: 'read its log' };
 }
 
-/** The proxy's answer to CONNECT was no. */
+/** Returns the error for a proxy that rejected CONNECT. */
 export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number): ProxyError =>
   new ProxyError(url, target, refusalOf(status, `CONNECT: HTTP ${status}`, login !== undefined));
 
-/** Squid's words for what ended before anything reached the target. */
+/** Squid's error names for requests that never reached the target. */
 const SQUID = /^(ERR_(?:CACHE_)?ACCESS_DENIED|ERR_CONNECT_FAIL|ERR_DNS_FAIL|ERR_CANNOT_FORWARD|ERR_SECURE_CONNECT_FAIL)\b/;
-/** The same in those of RFC 9209. */
+/** The equivalent error names of the Proxy-Status header (RFC 9209). */
 const PROXY_STATUS =
   /;\s*error="?(dns_timeout|dns_error|destination_not_found|destination_unavailable|destination_ip_prohibited|destination_ip_unroutable|connection_refused|connection_timeout|connection_limit_reached|http_request_denied|tls_protocol_error|tls_certificate_error)\b/;
 
-/** What a proxy says of itself in an answer of its own; undefined: the answer is the target's, as far as anybody can tell. */
-function ownWords(status: number, headers: Readonly<Record<string, string>>): string | undefined {
+/** Describes a response that the proxy made itself. Returns undefined if it appears to come from the target. */
+function describeProxyResponse(status: number, headers: Readonly<Record<string, string>>): string | undefined {
   if (status === 407) return `HTTP ${status}`;
   if (status < 400) return undefined;
-  const word = SQUID.exec(headers['x-squid-error'] ?? '')?.[1] ?? PROXY_STATUS.exec(headers['proxy-status'] ?? '')?.[1];
-  return word === undefined ? undefined : `HTTP ${status}, ${word}`;
+  const errorName = SQUID.exec(headers['x-squid-error'] ?? '')?.[1] ?? PROXY_STATUS.exec(headers['proxy-status'] ?? '')?.[1];
+  return errorName === undefined ? undefined : `HTTP ${status}, ${errorName}`;
 }
 
-/** An answer to a forwarded request that is the proxy's own: nothing reached the target. Undefined: it is the target's. */
+/** Returns an error if the proxy itself responded to a forwarded request, or undefined if the target did. */
 export function refusedForward(
   { url, login }: ProxyServer,
   target: string,
   status: number,
   headers: Readonly<Record<string, string>>,
 ): ProxyError | undefined {
-  const said = ownWords(status, headers);
-  return said === undefined ? undefined : new ProxyError(url, target, refusalOf(status, said, login !== undefined));
+  const detail = describeProxyResponse(status, headers);
+  return detail === undefined ? undefined : new ProxyError(url, target, refusalOf(status, detail, login !== undefined));
 }

@@ -2,26 +2,26 @@ import type { ProxyServer, ProxySetting } from '../../../cluster-file/cluster.js
 import { isForwarded, proxyFor } from '../../../cluster-file/proxy-for.js';
 
 /**
- * How a place is reached through a proxy. `tunnel`: it connects us with the place (CONNECT) and sees nothing of what is said. `forward`: it
- * is handed each request, as proxies expect it of plain HTTP: many allow CONNECT to port 443 only.
+ * How a target is reached through a proxy. With `tunnel` the proxy opens a connection (CONNECT) and cannot read the traffic. With `forward`
+ * it receives each request. Proxies expect that for plain HTTP, and many allow CONNECT only to port 443.
  */
 export interface Route {
   readonly kind: 'tunnel' | 'forward';
   readonly proxy: ProxyServer;
 }
 
-/** Undefined: directly. @param host the Host header to send */
+/** Returns undefined for a direct connection. @param host the Host header to send */
 export function routeTo(url: string, host: string | undefined, setting: ProxySetting | undefined): Route | undefined {
   const proxy = proxyFor(url, setting);
   if (proxy === undefined) return undefined;
   return { kind: isForwarded(url, host, setting) ? 'forward' : 'tunnel', proxy };
 }
 
-/** What the proxy itself is told; a login only where there is one. */
+/** Returns the header that logs in to the proxy, if it has credentials. */
 export const proxyHeaders = ({ login }: ProxyServer): Readonly<Record<string, string>> =>
   login === undefined ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login.reveal(), 'utf8').toString('base64')}` };
 
-/** Headers of a request that is handed to the proxy. An answer out of its cache would be nobody's. */
+/** Returns the headers of a forwarded request. They bypass the proxy's cache, because a cached response says nothing about the target. */
 export const forwardHeaders = (url: URL, proxy: ProxyServer): Readonly<Record<string, string>> => ({
   host: url.host,
   'cache-control': 'no-cache',

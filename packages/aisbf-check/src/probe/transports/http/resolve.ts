@@ -3,17 +3,17 @@ import { isIP } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { wordsOf } from '../error-codes.js';
 
-/** What a name led to, as the system's resolver has it: what every request of this program goes by. */
+/** The result of a lookup with the system's resolver, which all requests of this program use. */
 export interface Resolution {
   readonly name: string;
-  /** In no order that means anything. Empty: it leads nowhere. */
+  /** The order has no meaning. The list is empty if the lookup failed. */
   readonly addresses: readonly string[];
   readonly ms: number;
-  /** Why it leads nowhere. */
+  /** Why the lookup failed. */
   readonly problem?: string;
 }
 
-/** An address leads to itself, and nobody is asked. */
+/** Resolves a host name and times the lookup. An IP address resolves to itself without one. */
 export async function resolveName(name: string): Promise<Resolution> {
   if (isIP(name) !== 0) return { name, addresses: [name], ms: 0 };
   const started = performance.now();

@@ -8,12 +8,10 @@ export interface TlsFiles {
   readonly key?: string;
 }
 
-/** The files that TLS settings name, read. @throws where one cannot be read */
+/** Reads the CA, certificate and key files that the TLS settings name. @throws if one cannot be read */
 export async function tlsOptions({ ca, cert, key }: Tls): Promise<TlsFiles> {
   const read = async (path: string | undefined): Promise<string | undefined> =>
     path === undefined ? undefined : readConfigurationText(path);
   const [caText, certText, keyText] = await Promise.all([read(ca), read(cert), read(key)]);
-  return {
-    ...omitUndefined({ ca: caText, cert: certText, key: keyText }),
-  };
+  return omitUndefined({ ca: caText, cert: certText, key: keyText });
 }

@@ -17,13 +17,13 @@ import { openTunnel } from './tunnel.js';
 
 const HTTPS_PORT = 443;
 
-/** Makes handshakes as requests make them, but looks at a bad certificate instead of hanging up on it. Nothing is sent over the connection. */
+/** Makes a TLS handshake like that of a request, but reports a bad certificate instead of rejecting it. It sends no data. */
 export class TlsProbe {
   readonly #lookup = sharedLookup();
 
   constructor(readonly cluster: Cluster) {}
 
-  /** @throws {NeedMissing} where there is no such place */
+  /** @throws {NeedMissing} if the cluster file does not declare the target */
   async send(request: TlsRequest, signal: AbortSignal): Promise<Outcome> {
     const outcome = await this.#handshake(request, false, signal);
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'tls' || outcome.answer.untrusted !== UNNAMED_CERTIFICATE_ERROR)
@@ -36,23 +36,23 @@ export class TlsProbe {
   }
 
   async #handshake(request: TlsRequest, rejectUnauthorized: boolean, signal: AbortSignal): Promise<Outcome> {
-    const place = placeOf(request.to, this.cluster);
-    const serverName = serverNameOf(place);
+    const target = placeOf(request.to, this.cluster);
+    const serverName = serverNameOf(target);
     try {
-      const files = place.tls === undefined ? {} : await tlsOptions(place.tls);
-      const tunnel = place.route === undefined ? undefined : await this.#tunnel(place.url, place.route.proxy, signal);
+      const files = target.tls === undefined ? {} : await tlsOptions(target.tls);
+      const tunnel = target.route === undefined ? undefined : await this.#tunnel(target.url, target.route.proxy, signal);
       using deadline = new Deadline(this.cluster.limits.connectTimeoutMs, signal);
-      const sent = sentServerName(serverName);
+      const sniName = sentServerName(serverName);
       const socket = connect({
-        ...(tunnel === undefined ? this.#address(place.url) : { socket: tunnel }),
-        ...omitUndefined({ servername: sent }),
+        ...(tunnel === undefined ? this.#address(target.url) : { socket: tunnel }),
+        ...omitUndefined({ servername: sniName }),
         ALPNProtocols: ['http/1.1'],
-        // The name is checked by itself: a chain that is not trusted would hide it.
+        // The name is checked separately, because an untrusted chain would hide a wrong name.
         rejectUnauthorized,
         checkServerIdentity: () => undefined,
         ...files,
       });
-      // Whatever comes after the handshake is not looked at.
+      // Errors after the handshake do not matter.
       socket.on('error', () => undefined);
       try {
         await once(socket, 'secureConnect', { signal: deadline.signal });
@@ -78,14 +78,14 @@ export class TlsProbe {
 }
 
 function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
-  const own = socket.getPeerCertificate(true);
-  const wrongName = checkServerIdentity(serverName, own);
+  const certificate = socket.getPeerCertificate(true);
+  const wrongName = checkServerIdentity(serverName, certificate);
   const untrusted: unknown = socket.authorizationError;
   return {
     kind: 'tls',
     protocol: socket.getProtocol() ?? 'unknown',
     serverName,
-    chain: certificatesOf(own),
+    chain: certificatesOf(certificate),
     ...(socket.authorized ? {} : { untrusted: untrusted instanceof Error ? untrusted.message : String(untrusted) }),
     ...(wrongName === undefined ? {} : { wrongName: wrongName.message }),
     // A client learns the server's signature algorithms only from its request for a certificate.
@@ -93,14 +93,14 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
   };
 }
 
-/** Of an aborted wait the reason is the cause. */
-const endedBy = (thrown: unknown): Ended | undefined => {
+/** An aborted `once` throws an AbortError whose cause is the reason. */
+const abortReasonOf = (thrown: unknown): Ended | undefined => {
   if (thrown instanceof Ended) return thrown;
   return thrown instanceof Error && thrown.cause instanceof Ended ? thrown.cause : undefined;
 };
 
 function unanswered(thrown: unknown): Outcome {
-  const ended = endedBy(thrown);
+  const ended = abortReasonOf(thrown);
   if (ended === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
   if (ended.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: ended.message };
   return { kind: 'unanswered', class: 'connect-timeout', message: 'the handshake timed out' };

@@ -6,54 +6,53 @@ import type { Ended } from './deadline.js';
 import { decodeBody } from './decode-body.js';
 import { type Extension, patientTimer, type WasStarvedFor } from './extendable-timer.js';
 
-/** Moments kept of one answer: enough for gaps, whatever the length of the stream. */
+/** This many arrival times are enough to find gaps in a stream of any length. */
 const MAX_ARRIVALS = 256;
 
-/** When the pieces of a body came; of more than are kept the last one replaces the one before it, so that first and last are there. */
+/** Records when the chunks of a body arrived. Beyond the limit it overwrites the last entry, so the first and the last chunk are kept. */
 class Arrivals {
-  readonly #moments: number[] = [];
+  readonly #timesMs: number[] = [];
 
   /** @param sinceMs milliseconds since the request was sent */
   note(sinceMs: number): void {
-    if (this.#moments.length === MAX_ARRIVALS) this.#moments.pop();
-    this.#moments.push(Math.round(sinceMs));
+    if (this.#timesMs.length === MAX_ARRIVALS) this.#timesMs.pop();
+    this.#timesMs.push(Math.round(sinceMs));
   }
 
   get moments(): readonly number[] {
-    return this.#moments;
+    return this.#timesMs;
   }
 }
 
-/** Status and headers of an answer, and how long they took. */
+/** The status and headers of a response, and how long they took. */
 export interface Head {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly headersMs: number;
 }
 
-/** An answer as it came. */
+/** A response before redaction. */
 export interface Received extends Head {
-  readonly body: /** `whole`: present where it is a long listing, of which only what is read was kept. */
+  readonly body: /** The field `whole` is set if the body is a long listing that was reduced. */
     | { readonly kind: 'whole'; readonly text: string; readonly whole?: Whole; readonly undecodable?: true }
-    /** It broke off before its announced end. */
+    /** The body ended before its announced length. */
     | { readonly kind: 'broken-off'; readonly text: string }
-    /** So many bytes had come when it was ended; `packed`: they are more than may be held when they are decoded. */
+    /** Reading stopped after `bytes`. `packed` means that the body exceeded the limit only when decoded. */
     | { readonly kind: 'too-large'; readonly bytes: number; readonly packed?: true };
-  /** When the pieces of the body came, in milliseconds since the request was sent. */
+  /** When the chunks of the body arrived, in milliseconds since the request was sent. */
   readonly arrivalsMs: readonly number[];
 }
 
-/** JSON that can be read as it comes: encoded, it must be decoded first. */
+/** Only uncompressed JSON can be parsed while it arrives. */
 const isPlainJson = ({ 'content-type': type, 'content-encoding': encoding }: Head['headers']): boolean =>
   typeof type === 'string' && /[/+]json\b/i.test(type) && (encoding === undefined || encoding === 'identity');
 
-/** What ends a body early and is the answer's own doing. */
+/** With these errors the server ended the body early. */
 const BREAKS_OFF = new Set(['reset', 'closed', 'protocol']);
 
 /**
- * One request and what is answered, as undici's dispatcher tells it, with the body read up to `maxBytes`. A body that breaks off is still an
- * answer: its status and what came of it. undici's `request` would make a stream of each body, with a life of its own, which costs more
- * than all else that is done for an answer.
+ * Handles one request and its response as an undici dispatch handler, and reads the body up to `maxBytes`. A truncated body still counts as
+ * a response. undici's `request` is not used, because it creates a stream per body, which costs more than all other work on a response.
  */
 export class Transfer implements Dispatcher.DispatchHandler {
   #sentAt = 0;
@@ -69,8 +68,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #reject: (error: Error) => void = () => undefined;
 
   /**
-   * @param onHead called when status and headers are there
-   * @param fields what to keep of each item, where this asks for a listing
+   * @param onHead called when status and headers have arrived
+   * @param fields the fields to keep of each item, if the response is a listing
    */
   constructor(
     readonly maxBytes: number,
@@ -86,8 +85,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   /**
-   * Sends the request, once. @throws the error of a connection, a timeout, or what {@link Transfer.end} was told
-   * @param headersWithinMs for status and headers; twice as long on a machine that is too busy.
+   * Sends the request once. @throws a connection error, a time-out, or the reason passed to {@link Transfer.end}
+   * @param headersWithinMs the time-out for status and headers; it doubles if this process is starved of CPU
    */
   over(dispatcher: Dispatcher, request: Dispatcher.DispatchOptions, headersWithinMs: number, extension?: Extension): Promise<Received> {
     this.#extension = extension;
@@ -100,7 +99,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
     });
   }
 
-  /** Ends it. One that still waits for a connection has ended at once for its caller, and is not sent any more. */
+  /** Aborts the request. If it still waits for a connection, it fails at once and is never sent. */
   end(reason: Ended): void {
     this.#reason ??= reason;
     if (this.#controller === undefined) this.#reject(this.#reason);
@@ -118,7 +117,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Head['headers']): void {
-    // 1xx come before the answer.
+    // A 1xx status precedes the real response.
     if (status < 200) return;
     this.#stopWaiting();
     this.#head = { status, headers, headersMs: Math.round(performance.now() - this.#sentAt) };
@@ -130,7 +129,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
     this.#arrivals.note(performance.now() - this.#sentAt);
     if (this.#body.add(chunk)) return;
     this.#settle({ kind: 'too-large', bytes: this.#body.bytes });
-    // Ends the connection: nobody wants the rest. The error that follows finds the promise settled.
+    // This closes the connection. The error that follows is ignored, because the promise is settled.
     controller.abort(new Error('the rest of the body is not wanted'));
   }
 
@@ -147,7 +146,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
     else this.#reject(error);
   }
 
-  /** Undefined: it is too long when it is decoded. */
+  /** Returns undefined if the decoded body is too long. */
   #decoded(): ReturnType<typeof decodeBody> {
     const encoding = this.#head?.headers['content-encoding'];
     return decodeBody(this.#body.buffer, typeof encoding === 'string' ? encoding : undefined, this.maxBytes);

@@ -5,17 +5,17 @@ import { brokenTunnel, ProxyError, refusedTunnel, unreachableProxy } from './pro
 import { proxyHeaders } from './proxy-route.js';
 import { sentServerName } from './server-name.js';
 
-/** Of an answer to CONNECT. */
+/** The limit for the headers of a response to CONNECT. */
 const MAX_HEADER_BYTES = 16 * 1024;
 
 export interface TunnelOptions {
   readonly limits: Pick<Limits, 'connectTimeoutMs' | 'headersTimeoutMs'>;
   readonly lookup: LookupFunction;
-  /** Ends it early, with its reason. */
+  /** Aborts the attempt with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
-/** Connects to the proxy; what goes wrong on the way to it is told as such. */
+/** Returns a connector to the proxy itself, whose failures are reported as an unreachable proxy. */
 export function proxyConnector(
   proxy: ProxyServer,
   target: string,
@@ -35,8 +35,8 @@ export function proxyConnector(
 const portOf = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
 
 /**
- * A connection to the host and port of `url` that the proxy made for us. Whoever asks for it closes it.
- * @throws {ProxyError} where there is none, or the signal's reason
+ * Opens a CONNECT tunnel through the proxy to the host and port of `url`. The caller must close the socket.
+ * @throws {ProxyError} if the proxy opens no tunnel, or the signal's reason
  */
 export async function openTunnel(proxy: ProxyServer, url: URL, options: TunnelOptions): Promise<Socket> {
   const { limits, signal } = options;
@@ -50,7 +50,7 @@ export async function openTunnel(proxy: ProxyServer, url: URL, options: TunnelOp
   try {
     const request = { origin: proxy.url, path: host, headers: { host, ...proxyHeaders(proxy) } };
     const { statusCode, socket } = await client.connect(signal === undefined ? request : { ...request, signal });
-    // Whoever reads from it hears of its end; until then nobody does.
+    // Without a listener, an error before the caller reads from the socket would crash the process.
     socket.on('error', () => undefined);
     if (statusCode >= 200 && statusCode < 300 && socket instanceof Socket) return socket;
     socket.destroy();

@@ -1,8 +1,8 @@
 import type { BracketRequest } from '../../../model/probe-request.js';
 
 /**
- * Brackets that share a stimulus, together: it is sent once, between the reads of all of them. (Sent again, it might be answered from
- * a cache and leave no trace.)
+ * Groups brackets that share a stimulus. A bracket reads a store before and after some requests, its stimuli. A shared stimulus is sent
+ * once, between the reads of the whole group: a second copy might be served from a cache and leave no trace in the store.
  */
 export function bracketGroups(brackets: readonly BracketRequest[]): readonly (readonly BracketRequest[])[] {
   const groupOfStimulus = new Map<string, Set<BracketRequest>>();
@@ -11,10 +11,10 @@ export function bracketGroups(brackets: readonly BracketRequest[]): readonly (re
     const merged = new Set([bracket]);
     groups.add(merged);
     for (const { key } of bracket.stimuli) {
-      const met = groupOfStimulus.get(key);
-      if (met && met !== merged) {
-        groups.delete(met);
-        for (const other of met) {
+      const existing = groupOfStimulus.get(key);
+      if (existing && existing !== merged) {
+        groups.delete(existing);
+        for (const other of existing) {
           merged.add(other);
           for (const stimulus of other.stimuli) groupOfStimulus.set(stimulus.key, merged);
         }

@@ -1,54 +1,60 @@
 import type { BracketResponse, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, ReadRequest } from '../../../model/probe-request.js';
 import type { Session } from '../../session.js';
-import { pause } from '../pause.js';
+import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { readWithin } from '../send-store.js';
 import { judgeRead } from './read-condition.js';
 
 const FIRST_PAUSE_MS = 20;
+const PAUSE_GROWTH = 1.5;
 const MAX_PAUSE_MS = 250;
 
 type Step = BracketRequest['after'][number];
 type StepResponse = BracketResponse['after'][number];
-type Beside = NonNullable<BracketResponse['meanwhile']>;
+type ConcurrentReads = NonNullable<BracketResponse['meanwhile']>;
 
-/** The `before` read that an `after` read is compared with: the same read, else the one at the same place. */
+/** Returns the baseline of an `after` read: the outcome of the same read before the stimuli, or else of the one with the same index. */
 function baselineOf(bracket: BracketRequest, read: ReadRequest, index: number, before: readonly Outcome[]): Outcome | undefined {
   const same = bracket.before.findIndex((candidate) => candidate.key === read.key);
   return before[same >= 0 ? same : index];
 }
 
 /**
- * Reads again and again until it is good enough, it can no longer become so, or its time is up.
+ * Polls a store until the step's condition holds, can no longer hold, or its time is up.
  *
- * @param isPatient false: nothing can come any more, so this read is the last
+ * @param mayStillChange returns false once nothing more can arrive, which makes the current read the last
  */
-async function readUntil(session: Session, step: Step, before: Outcome | undefined, isPatient: () => boolean): Promise<StepResponse> {
-  const from = session.now();
-  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
+function readUntil(session: Session, step: Step, before: Outcome | undefined, mayStillChange: () => boolean): Promise<StepResponse> {
+  const startMs = session.now();
+  return poll(session.signal, async (count) => {
     const outcome = await safeOutcome(() => readWithin(session, step.read));
-    const judged = judgeRead(outcome, step.until, before);
-    const waitedMs = session.now() - from;
-    const over = !isPatient() || waitedMs >= step.withinMs || session.signal.aborted || outcome.kind !== 'answered';
-    if (judged !== 'not-yet' || over) return { outcome, satisfied: judged === 'satisfied', waitedMs };
-    await pause(pauseMs, session.signal);
-  }
+    const state = judgeRead(outcome, step.until, before);
+    const waitedMs = session.now() - startMs;
+    const isOver = !mayStillChange() || waitedMs >= step.withinMs || outcome.kind !== 'answered';
+    return {
+      result: { outcome, satisfied: state === 'satisfied', waitedMs },
+      isFinal: state !== 'not-yet' || isOver,
+      pauseMs: Math.min(FIRST_PAUSE_MS * PAUSE_GROWTH ** (count - 1), MAX_PAUSE_MS),
+    };
+  });
 }
 
-/** All reads after the stimuli, at once. */
+/** Runs the store reads that a bracket makes after its requests (the stimuli), concurrently. */
 export function readAfter(
   session: Session,
   bracket: BracketRequest,
   before: readonly Outcome[],
-  patient: boolean,
+  shouldPoll: boolean,
 ): Promise<StepResponse[]> {
-  const steps = bracket.after.map((step, index) => readUntil(session, step, baselineOf(bracket, step.read, index, before), () => patient));
+  const steps = bracket.after.map((step, index) =>
+    readUntil(session, step, baselineOf(bracket, step.read, index, before), () => shouldPoll),
+  );
   return Promise.all(steps);
 }
 
-/** The reads beside the stimuli, at once; each is asked a last time when these are over. */
-export function readMeanwhile(session: Session, { meanwhile = [] }: BracketRequest, isOver: () => boolean): Promise<Beside> {
+/** Runs the store reads that a bracket makes while its stimuli are in flight. Each is sent a last time after they end. */
+export function readMeanwhile(session: Session, { meanwhile = [] }: BracketRequest, isOver: () => boolean): Promise<ConcurrentReads> {
   const fromMs = session.now();
   const steps = meanwhile.map(async (step) => {
     const endless = { ...step, withinMs: Number.POSITIVE_INFINITY };

@@ -9,8 +9,8 @@ import { readWithin, runStatement } from '../send-store.js';
 import { readAfter, readMeanwhile } from './bracket-reads.js';
 import { Teardown } from './teardown.js';
 
-/** One bracket on its way. `ended` is set where it came to nothing before its stimuli. */
-interface Course {
+/** The state of one bracket while it runs. `ended` is set if it was skipped or failed before its stimuli were sent. */
+interface BracketState {
   readonly bracket: BracketRequest;
   before: readonly Outcome[];
   readonly teardown: Teardown<BracketRequest>;
@@ -21,49 +21,51 @@ interface Course {
 }
 
 /**
- * Runs brackets that share stimuli: setups, reads before, stimuli at once, reads after, teardowns. Teardown runs whatever happened,
- * also when the run is interrupted. A stimulus that was answered before is not sent again, unless one of the brackets reads before
- * it: then only an answer in between can tell what it changed.
+ * Runs brackets that share stimuli. A bracket proves the effect of some HTTP requests (its stimuli) in MySQL or Redis: it runs its setup,
+ * reads the store, sends the stimuli, reads the store again, and tears down. The teardown always runs, even after an interruption.
+ *
+ * A stimulus that already has a response is not sent again, unless a bracket needs to read the store before it.
  */
 export async function runBrackets(session: Session, brackets: readonly BracketRequest[]): Promise<void> {
   const fromMs = session.now();
-  const courses = brackets.map((bracket): Course => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));
-  for (const course of courses) refuse(session, course);
-  const unlock = await session.locks.acquire(bearersToHold(going(courses).map((course) => course.bracket)));
+  const states = brackets.map((bracket): BracketState => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));
+  for (const state of states) skipIfForbidden(session, state);
+  const unlock = await session.locks.acquire(bearersToHold(stillRunning(states).map((state) => state.bracket)));
   try {
-    await pass(session, courses);
+    await runSteps(session, states);
   } finally {
     unlock();
-    for (const course of courses) {
+    for (const state of states) {
       const lost: Outcome = { kind: 'unanswered', class: 'observer', message: 'the test sequence was aborted' };
-      session.observe(course.bracket, course.result ?? course.ended ?? lost, fromMs);
+      session.observe(state.bracket, state.result ?? state.ended ?? lost, fromMs);
     }
   }
 }
 
-const going = (courses: readonly Course[]): readonly Course[] => courses.filter((course) => !course.ended);
+const stillRunning = (states: readonly BracketState[]): readonly BracketState[] => states.filter((state) => !state.ended);
 
-/** Before anything is written: what will not be sent anyway. A stimulus that harm forbids is recorded as such by itself. */
-function refuse(session: Session, course: Course): void {
-  const { bracket } = course;
+/** Ends a bracket that cannot be sent, before it writes anything. A stimulus that could harm a provider is also recorded as skipped. */
+function skipIfForbidden(session: Session, state: BracketState): void {
+  const { bracket } = state;
   const unsent = bracket.stimuli.filter((stimulus) => mustSend(session, stimulus, [bracket]));
-  const lack = session.budget.lacksFor(unsent);
+  const shortfall = session.budget.lacksFor(unsent);
   const ended =
-    forbiddenEffect(bracket, session.cluster.allow) ?? (lack === undefined ? unreadable(session, bracket) : withheld('budget', lack));
+    forbiddenEffect(bracket, session.cluster.allow) ??
+    (shortfall === undefined ? skipIfRedisIsDown(session, bracket) : withheld('budget', shortfall));
   if (ended) {
-    course.ended = ended;
+    state.ended = ended;
     return;
   }
   for (const stimulus of unsent) {
     const harm = forbiddenByHarm(session, stimulus);
     if (!harm) continue;
-    course.ended ??= harm;
+    state.ended ??= harm;
     session.observe(stimulus, harm, session.now());
   }
 }
 
-/** Nothing is spent for what only Redis could show, where Redis was found to be gone. */
-function unreadable({ harm: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
+/** Skips a bracket whose effect only Redis could show while Redis is unreachable, so that it spends nothing. */
+function skipIfRedisIsDown({ harm: { cacheGone } }: Session, { after }: BracketRequest): Outcome | undefined {
   return after.length > 0 && after.every(({ read }) => read.kind === 'redis') ? cacheGone : undefined;
 }
 
@@ -72,38 +74,38 @@ function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly Br
   return brackets.some((bracket) => bracket.before.length > 0 && bracket.stimuli.some(({ key }) => key === stimulus.key));
 }
 
-async function pass(session: Session, courses: readonly Course[]): Promise<void> {
-  const stop = interrupted(session);
-  for (const course of going(courses)) if (stop) course.ended = stop;
-  const started = going(courses);
+async function runSteps(session: Session, states: readonly BracketState[]): Promise<void> {
+  const interruption = interrupted(session);
+  for (const state of stillRunning(states)) if (interruption) state.ended = interruption;
+  const started = stillRunning(states);
   try {
-    await Promise.all(started.map((course) => prepare(session, course)));
+    await Promise.all(started.map((state) => prepare(session, state)));
     let isOver = false;
-    for (const course of going(courses)) course.meanwhile = readMeanwhile(session, course.bracket, () => isOver);
-    const sent = await stimulate(session, going(courses)).finally(() => {
+    for (const state of stillRunning(states)) state.meanwhile = readMeanwhile(session, state.bracket, () => isOver);
+    const sent = await sendStimuli(session, stillRunning(states)).finally(() => {
       isOver = true;
     });
-    await Promise.all(going(courses).map((course) => conclude(session, course, sent)));
+    await Promise.all(stillRunning(states).map((state) => readResults(session, state, sent)));
   } finally {
-    await Promise.all(started.map((course) => tearDown(session, course)));
+    await Promise.all(started.map((state) => tearDown(session, state)));
   }
 }
 
-async function prepare(session: Session, course: Course): Promise<void> {
-  for (const statement of course.bracket.setup) {
-    const outcome = await course.teardown.write(statement, () => safeOutcome(() => runStatement(session, statement)));
+async function prepare(session: Session, state: BracketState): Promise<void> {
+  for (const statement of state.bracket.setup) {
+    const outcome = await state.teardown.write(statement, () => safeOutcome(() => runStatement(session, statement)));
     if (outcome.kind === 'answered') continue;
-    course.ended = outcome;
+    state.ended = outcome;
     return;
   }
-  course.before = await Promise.all(course.bracket.before.map((read) => safeOutcome(() => readWithin(session, read))));
-  // Without it nothing could be told afterwards, so nothing is spent.
-  const missing = course.before.find((outcome) => outcome.kind !== 'answered');
-  if (missing) course.ended = missing;
+  state.before = await Promise.all(state.bracket.before.map((read) => safeOutcome(() => readWithin(session, read))));
+  // Without a baseline the later reads would prove nothing, so the stimuli are not sent.
+  const missing = state.before.find((outcome) => outcome.kind !== 'answered');
+  if (missing) state.ended = missing;
 }
 
-async function stimulate(session: Session, courses: readonly Course[]): Promise<ReadonlyMap<string, Observation>> {
-  const brackets = courses.map((course) => course.bracket);
+async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
+  const brackets = states.map((state) => state.bracket);
   const held = new Set(bearersToHold(brackets).map((wish) => wish.key));
   const stimuli = new Map(brackets.flatMap((bracket) => bracket.stimuli).map((stimulus) => [stimulus.key, stimulus]));
   const observations = await Promise.all(
@@ -116,35 +118,35 @@ async function stimulate(session: Session, courses: readonly Course[]): Promise<
   return new Map(observations.map((observation) => [observation.question.key, observation]));
 }
 
-async function conclude(session: Session, course: Course, sent: ReadonlyMap<string, Observation>): Promise<void> {
-  const { bracket, before, problems } = course;
+async function readResults(session: Session, state: BracketState, sent: ReadonlyMap<string, Observation>): Promise<void> {
+  const { bracket, before, problems } = state;
   const outcomes = bracket.stimuli.map((stimulus) => sent.get(stimulus.key)?.outcome);
   const unsent = outcomes.find((outcome) => outcome?.kind === 'withheld');
   if (unsent && outcomes.every((outcome) => outcome?.kind === 'withheld')) {
-    course.result = unsent;
+    state.result = unsent;
     return;
   }
-  const patient = outcomes.length === 0 || outcomes.some((outcome) => outcome?.kind === 'answered');
-  const [after, meanwhile = []] = await Promise.all([readAfter(session, bracket, before, patient), course.meanwhile]);
-  const beside = meanwhile.length === 0 ? {} : { meanwhile };
-  // `problems` is filled by the teardown, which comes before this is recorded.
-  course.result = {
+  const shouldPoll = outcomes.length === 0 || outcomes.some((outcome) => outcome?.kind === 'answered');
+  const [after, meanwhile = []] = await Promise.all([readAfter(session, bracket, before, shouldPoll), state.meanwhile]);
+  const concurrentReads = meanwhile.length === 0 ? {} : { meanwhile };
+  // The teardown fills `problems` before this result is recorded.
+  state.result = {
     kind: 'answered',
-    answer: { kind: 'bracket', before, stimuli: bracket.stimuli.map(({ key }) => key), ...beside, after, problems },
+    answer: { kind: 'bracket', before, stimuli: bracket.stimuli.map(({ key }) => key), ...concurrentReads, after, problems },
   };
 }
 
-function noteRemoved(course: Course, rows: number | undefined): void {
-  const { result } = course;
+function noteRemoved(state: BracketState, rows: number | undefined): void {
+  const { result } = state;
   if (rows === undefined || result?.kind !== 'answered' || result.answer.kind !== 'bracket') return;
-  course.result = { ...result, answer: { ...result.answer, removed: (result.answer.removed ?? 0) + rows } };
+  state.result = { ...result, answer: { ...result.answer, removed: (result.answer.removed ?? 0) + rows } };
 }
 
-async function tearDown(session: Session, course: Course): Promise<void> {
-  const problems = await course.teardown.run(async (statement) => {
+async function tearDown(session: Session, state: BracketState): Promise<void> {
+  const problems = await state.teardown.run(async (statement) => {
     const outcome = await safeOutcome(() => runStatement(session, statement));
-    if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') noteRemoved(course, outcome.answer.affected);
+    if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') noteRemoved(state, outcome.answer.affected);
     return outcome;
   });
-  course.problems.push(...problems);
+  state.problems.push(...problems);
 }

@@ -1,7 +1,7 @@
 import type { Outcome } from '../../../model/observation.js';
 import type { Until } from '../../../model/probe-request.js';
 
-/** Whether a read after the stimulus is good enough, not yet, or can no longer become so. */
+/** Whether a polled read meets its condition, may still meet it, or can no longer meet it. */
 export type Judged = 'satisfied' | 'not-yet' | 'never';
 
 function columnOf(outcome: Outcome | undefined, column: string): number | undefined {
@@ -18,13 +18,13 @@ function exists(outcome: Outcome): boolean {
   return response.ttl === undefined ? (response.keys ?? []).length > 0 : response.ttl !== -2;
 }
 
-/** @param before the same read before the stimulus, where there was one */
+/** Evaluates a read of MySQL or Redis against its condition. @param before the same read before the requests under test, if there was one */
 export function judgeRead(outcome: Outcome, until: Until, before: Outcome | undefined): Judged {
   if (until.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
   if (until.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';
-  const was = columnOf(before, until.column);
-  const is = columnOf(outcome, until.column);
-  if (was === undefined || is === undefined) return 'not-yet';
-  if (is - was === until.by) return 'satisfied';
-  return is - was > until.by ? 'never' : 'not-yet';
+  const baseline = columnOf(before, until.column);
+  const current = columnOf(outcome, until.column);
+  if (baseline === undefined || current === undefined) return 'not-yet';
+  if (current - baseline === until.by) return 'satisfied';
+  return current - baseline > until.by ? 'never' : 'not-yet';
 }

@@ -10,7 +10,7 @@ import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
 type Cleanup = NonNullable<StepOptions['cleanup']>;
 
-/** Whether a request is a step that changes the cluster or cleans up after one. */
+/** Returns true for a step of a spec that changes the cluster or cleans up after one. */
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
@@ -26,7 +26,7 @@ async function sendCleanup(session: Session, request: HttpRequest, cleanup: Clea
   session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });
 }
 
-/** Sends and records such a step. An interruption does not abort it: the node could store a write after its cleanup. */
+/** Sends and records a writing step of a spec. An interruption does not abort it, because the node could store the write after its cleanup. */
 export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {
   const { cleanup, writes = [] } = request.step ?? {};
   if (cleanup !== undefined && forbiddenEffect(request, session.cluster.allow) === undefined) return sendCleanup(session, request, cleanup);

@@ -69,7 +69,7 @@ function testDataRemovedBy(step: Step, cluster: string): TestData {
   return { what: `a test row in ${table} of cluster ${cluster}`, removal: printableSql(step) };
 }
 
-/** Follows what a bracket or a convergence writes, removes it, and reports to the session what stays behind. */
+/** Tracks the test data that a sequence of probes (a bracket or a convergence) writes, removes it, and reports whatever stays behind. */
 export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
   #isDirty: boolean;
 
@@ -77,7 +77,7 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     readonly session: Session,
     readonly request: Request,
   ) {
-    // A bracket without a setup has a teardown for what its stimuli write.
+    // A bracket without a setup writes through its HTTP requests, which this class does not see.
     this.#isDirty = request.kind === 'bracket' && request.setup.length === 0;
   }
 

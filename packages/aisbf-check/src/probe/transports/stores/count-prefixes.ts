@@ -1,8 +1,8 @@
-/** Most groups of keys under no listed prefix that are told apart. */
+/** Keys under no listed prefix are counted in at most this many groups. */
 const MAX_GROUPS = 200;
-const THE_REST = '(other)';
+const OVERFLOW_GROUP = '(other)';
 
-/** First two segments of a key, with the colon that ends them; a key of fewer segments is its own group. */
+/** Returns the first 2 segments of a key with the closing colon, or fewer for a short key. */
 function groupOf(key: string): string {
   const [first, second, ...more] = key.split(':');
   if (second === undefined) return key;
@@ -11,14 +11,14 @@ function groupOf(key: string): string {
 
 export interface CountedKeys {
   readonly counts: Readonly<Record<string, number>>;
-  /** Keys under no listed prefix that are not looked for. */
+  /** The number of keys that are under no listed prefix and do not match `wanted`. */
   readonly others: number;
 }
 
 /**
- * How many of the keys lie under each listed prefix (the longest that fits), and by group where none fits.
+ * Counts Redis keys by the longest listed prefix that matches. Other keys are grouped by their first segments.
  *
- * @param wanted what keys under no listed prefix must look like to be counted by group; left out: all are
+ * @param wanted the pattern that those other keys must match to be grouped; by default all are
  */
 export function countByPrefix(keys: Iterable<string>, prefixes: readonly string[], wanted?: RegExp): CountedKeys {
   let others = 0;
@@ -30,8 +30,8 @@ export function countByPrefix(keys: Iterable<string>, prefixes: readonly string[
       others += 1;
       continue;
     }
-    const own = listed ?? groupOf(key);
-    const name = counts.has(own) || counts.size < prefixes.length + MAX_GROUPS ? own : THE_REST;
+    const group = listed ?? groupOf(key);
+    const name = counts.has(group) || counts.size < prefixes.length + MAX_GROUPS ? group : OVERFLOW_GROUP;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return { counts: Object.fromEntries(counts), others };

@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
 
-const EVERY_MS = 10;
+const TICK_MS = 10;
 
 /**
- * How long this process did nothing at a stretch: blocked by its own work, or not given a processor. The histogram of `perf_hooks` does not count
- * the first stretch after a reset, which is the one that matters here.
+ * Measures the longest stall of this process's event loop, whether from its own work or from a lack of CPU. The histogram of `perf_hooks`
+ * cannot be used, because it misses the first interval after a reset, which is the one that matters here.
  */
 export class OwnPauses {
   readonly #timer: NodeJS.Timeout;
@@ -12,11 +12,11 @@ export class OwnPauses {
   #longestMs = 0;
 
   constructor() {
-    this.#timer = setInterval(() => this.#tick(), EVERY_MS);
+    this.#timer = setInterval(() => this.#tick(), TICK_MS);
     this.#timer.unref();
   }
 
-  /** The longest since the last call. */
+  /** Returns the longest stall since the last call, in milliseconds. */
   take(): number {
     this.#tick();
     const longestMs = this.#longestMs;
@@ -30,7 +30,7 @@ export class OwnPauses {
 
   #tick(): void {
     const nowMs = performance.now();
-    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastMs - EVERY_MS);
+    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastMs - TICK_MS);
     this.#lastMs = nowMs;
   }
 }

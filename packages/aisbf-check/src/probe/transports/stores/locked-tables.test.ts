@@ -3,7 +3,7 @@ import { WaitingTables } from './locked-tables.js';
 
 const JOINED = 'SELECT 1 FROM tokens t JOIN users u ON u.id = t.user_id';
 
-it('what waited for a lock is not sent again, nor what needs the same tables and more', () => {
+it('a statement that timed out on a lock is not sent again, nor is one that needs the same tables', () => {
   const waiting = new WaitingTables();
   waiting.waited(JOINED, new Error('Lock wait timeout exceeded'));
   expect(() => waiting.check(JOINED)).toThrow('known to be locked, not tried again: Lock wait timeout exceeded');
@@ -12,7 +12,7 @@ it('what waited for a lock is not sent again, nor what needs the same tables and
   expect(() => waiting.check('SELECT 1 FROM users LIMIT 0')).not.toThrow();
 });
 
-it('locked rows keep writers waiting only, and clean-up is tried all the same', () => {
+it('locked rows block only writers, and clean-up is still tried', () => {
   const waiting = new WaitingTables();
   waiting.waited('UPDATE tokens SET active = 0', new Error('Lock wait timeout exceeded'));
   expect(() => waiting.check('SELECT 1 FROM tokens')).not.toThrow();

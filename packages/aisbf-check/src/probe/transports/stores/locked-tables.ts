@@ -1,8 +1,8 @@
 import { tablesIn } from '../../../checks/probes/sql.js';
 import { StoreLocked } from './store-outcome.js';
 
-/** What a reader waits for, a writer waits for as well; a row that is locked keeps only writers waiting. */
-const writes = (sql: string): boolean => !sql.startsWith('SELECT');
+/** A lock that blocks a reader also blocks writers, but a row lock blocks only writers. */
+const isWrite = (sql: string): boolean => !sql.startsWith('SELECT');
 
 interface Wait {
   readonly tables: readonly string[];
@@ -15,14 +15,14 @@ export class WaitingTables {
   readonly #waits: Wait[] = [];
 
   waited(sql: string, error: Error): void {
-    this.#waits.push({ tables: tablesIn(sql), writing: writes(sql), error });
+    this.#waits.push({ tables: tablesIn(sql), writing: isWrite(sql), error });
   }
 
-  /** What was put there is taken away whatever is known: the lock may be gone by then. @throws {StoreLocked} where it would wait again */
+  /** @throws {StoreLocked} if the statement would wait for a known lock. A DELETE cleans up and is always tried, since the lock may be gone. */
   check(sql: string): void {
     if (sql.startsWith('DELETE')) return;
     const tables = tablesIn(sql);
-    const known = this.#waits.find((wait) => (writes(sql) || !wait.writing) && wait.tables.every((table) => tables.includes(table)));
+    const known = this.#waits.find((wait) => (isWrite(sql) || !wait.writing) && wait.tables.every((table) => tables.includes(table)));
     if (known !== undefined) throw new StoreLocked(known.error);
   }
 }

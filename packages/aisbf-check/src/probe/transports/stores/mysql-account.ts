@@ -10,15 +10,15 @@ import type { StoreReach } from './store-reachability.js';
 import { addressOf, mysqlTls } from './store-tls.js';
 import { within } from './with-timeout.js';
 
-const CONNECTIONS = 3;
+const MAX_CONNECTIONS = 3;
 const MYSQL_PORT = 3306;
 const ACCESS_DENIED = 1045;
 /** ProxySQL binds a connection to the writers after a `SET` that it does not track, and then refuses what its rules send to readers. */
 const LOCKED_TO_HOSTGROUP = 9006;
 
-/** A connection that was idle for longer is tried before a statement goes over it: servers and proxies close idle ones. */
+/** A connection that was idle for longer is pinged before use, because servers and proxies close idle connections. */
 const SURELY_OPEN_MS = 250;
-/** Whoever waits longer for a lock is told so by the server: an application would hang by then. */
+/** The server fails a statement that waits longer for a lock. An application would appear to hang by then. */
 const LOCK_WAIT_S = 2;
 
 interface Idle {
@@ -26,25 +26,25 @@ interface Idle {
   readonly sinceMs: number;
 }
 
-/** A statement's result, and how long it took on a connection that stood; where one had to be opened, how long that took. */
+/** The result of a statement and its duration. `connectMs` is set if a connection had to be opened first. */
 export interface StatementResult {
   readonly result: QueryResult;
   readonly tookMs: number;
   readonly connectMs?: number;
 }
 
-const hasNumber = (error: unknown, number: number): boolean => error instanceof Error && 'errno' in error && error.errno === number;
+const hasErrorNumber = (error: unknown, number: number): boolean => error instanceof Error && 'errno' in error && error.errno === number;
 
-/** A few connections of one account, opened when first needed. */
+/** A small connection pool for one MySQL account. Connections are opened on demand. */
 export class MysqlAccount {
   #idle: readonly Idle[] = [];
-  readonly #places = new Semaphore(CONNECTIONS);
+  readonly #slots = new Semaphore(MAX_CONNECTIONS);
   #limitsLockWaits = true;
 
   /**
-   * @param readOnly true: the server itself refuses writes on these connections
-   * @param waiting tables that are known to be locked
-   * @param tls left out: no TLS
+   * @param readOnly true makes the server reject writes on these connections
+   * @param waiting the tables that are known to be locked
+   * @param tls the TLS settings; without them the connection is unencrypted
    */
   constructor(
     readonly url: Secret,
@@ -56,9 +56,9 @@ export class MysqlAccount {
   ) {}
 
   /**
-   * One statement. A connection on which anything failed is not used again.
+   * Runs one statement. A connection on which anything failed is not reused.
    *
-   * @param fresh true: on a connection of its own, also where its tables were locked before
+   * @param fresh true uses a new connection, and runs the statement even if its tables were locked before
    * @throws the driver's error, StoreTimeout or StoreLocked
    */
   async query(sql: string, values: readonly (string | number | null)[], fresh = false): Promise<StatementResult> {
@@ -67,20 +67,20 @@ export class MysqlAccount {
       try {
         return await this.#send(sql, values, fresh);
       } catch (error) {
-        if (!hasNumber(error, LOCKED_TO_HOSTGROUP) || tries > CONNECTIONS) throw error;
+        if (!hasErrorNumber(error, LOCKED_TO_HOSTGROUP) || tries > MAX_CONNECTIONS) throw error;
         this.#limitsLockWaits = false;
       }
     }
   }
 
   async #send(sql: string, values: readonly (string | number | null)[], fresh: boolean): Promise<StatementResult> {
-    const leave: Release = await this.#places.acquire();
+    const releaseSlot: Release = await this.#slots.acquire();
     try {
       this.reach.check();
       if (!fresh) this.waiting.check(sql);
-      const kept = fresh ? undefined : await this.#kept();
+      const reused = fresh ? undefined : await this.#takeIdle();
       const openMs = performance.now();
-      const connection = kept ?? (await this.#open());
+      const connection = reused ?? (await this.#open());
       try {
         const fromMs = performance.now();
         const sent = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
@@ -88,7 +88,7 @@ export class MysqlAccount {
         const sinceMs = performance.now();
         if (fresh) connection.destroy();
         else this.#idle = [...this.#idle, { connection, sinceMs }];
-        const times = { tookMs: Math.round(sinceMs - fromMs), ...(kept === undefined ? { connectMs: Math.round(fromMs - openMs) } : {}) };
+        const times = { tookMs: Math.round(sinceMs - fromMs), ...(reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {}) };
         return { result, ...times };
       } catch (error) {
         connection.destroy();
@@ -96,18 +96,18 @@ export class MysqlAccount {
         throw error;
       }
     } finally {
-      leave();
+      releaseSlot();
     }
   }
 
-  /** Ends what is idle; statements under way have ended before. */
+  /** Closes the idle connections. Call it after all statements have ended. */
   close(): void {
     for (const { connection } of this.#idle) connection.destroy();
     this.#idle = [];
   }
 
-  /** An idle connection that is still open; those that were closed meanwhile are dropped without a word. @throws {StoreTimeout} */
-  async #kept(): Promise<Connection | undefined> {
+  /** Returns an idle connection that is still open, and silently drops closed ones. @throws {StoreTimeout} */
+  async #takeIdle(): Promise<Connection | undefined> {
     for (;;) {
       const last = this.#idle.at(-1);
       if (last === undefined) return undefined;
@@ -140,13 +140,13 @@ export class MysqlAccount {
   }
 
   /**
-   * Whether an account that was rejected without TLS is let in with it: the server says the same of a wrong password and of an account or
-   * server that requires TLS.
+   * Tests whether an account that was rejected without TLS can log in with it. The server gives the same error for a wrong password as for
+   * an account or server that requires TLS.
    */
   async #wantsTls(error: unknown): Promise<boolean> {
-    if (this.tls !== undefined || !hasNumber(error, ACCESS_DENIED)) return false;
+    if (this.tls !== undefined || !hasErrorNumber(error, ACCESS_DENIED)) return false;
     try {
-      (await this.#opened({ ssl: { rejectUnauthorized: false } })).destroy();
+      (await this.#createConnection({ ssl: { rejectUnauthorized: false } })).destroy();
       return true;
     } catch {
       return false;
@@ -154,16 +154,18 @@ export class MysqlAccount {
   }
 
   async #connect(): Promise<Connection> {
-    const connection = await this.#opened(this.tls === undefined ? {} : await mysqlTls(this.tls, addressOf(this.url.reveal(), MYSQL_PORT)));
-    // A connection that dies while idle says so here. It is no outage: the next statement opens another.
+    const connection = await this.#createConnection(
+      this.tls === undefined ? {} : await mysqlTls(this.tls, addressOf(this.url.reveal(), MYSQL_PORT)),
+    );
+    // An idle connection that dies emits an error. That is no outage, because the next statement opens another.
     connection.on('error', () => {
       this.#drop(connection);
       connection.destroy();
     });
     const lockWaits = `, lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}`;
-    // A server may begin sessions without autocommit: nobody would see our rows, and we would read an old snapshot.
+    // A server may default to no autocommit. Nodes would then not see the canary rows, and reads would use an old snapshot.
     const setUp = connection.query(`SET SESSION autocommit = 1${this.#limitsLockWaits ? lockWaits : ''}`);
-    // A proxy that refuses it leaves the time limit of the statement.
+    // If a proxy rejects this, the time-out of each statement still applies.
     await within(this.timeoutMs, setUp, 'the session set-up').catch((error: unknown) => {
       if (classifyStoreError(error) === 'store-timeout') throw error;
     });
@@ -171,8 +173,8 @@ export class MysqlAccount {
     return connection;
   }
 
-  async #opened(over: Pick<ConnectionOptions, 'ssl' | 'host' | 'stream'>): Promise<Connection> {
-    // Loaded when a database is asked for the first time: most of a short run's start would go into it.
+  async #createConnection(overrides: Pick<ConnectionOptions, 'ssl' | 'host' | 'stream'>): Promise<Connection> {
+    // The driver is loaded on first use, because it would take most of a short run's start-up time.
     const { createConnection } = await import('mysql2/promise');
     const opening = createConnection({
       uri: this.url.reveal(),
@@ -181,11 +183,11 @@ export class MysqlAccount {
       supportBigNumbers: true,
       multipleStatements: false,
       enableKeepAlive: false,
-      // MySQL 8 and later send it to who logs in without TLS for the first time. Who is in between could read everything else as well.
+      // MySQL 8 needs this for a first login without TLS. An attacker on the path could read all other traffic anyway.
       allowPublicKeyRetrieval: true,
-      ...over,
+      ...overrides,
     });
-    // Who comes late is shown out: nobody waits for that connection any more.
+    // A connection that opens after the time-out is closed.
     const discard = (): void => void opening.then((late) => late.destroy()).catch(() => undefined);
     return within(this.timeoutMs + 500, opening, 'the connection to MySQL', discard);
   }

@@ -18,7 +18,7 @@ function cellValue(value: unknown): string | number | null {
   return JSON.stringify(value);
 }
 
-/** A row as a record can hold it: strings, numbers and nulls; what is larger than a double, and dates, as text. */
+/** Converts a row to the values that a run record can hold: strings, numbers and null. Big integers and dates become text. */
 function sqlRow(raw: object): Row {
   return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, cellValue(value)]));
 }
@@ -26,19 +26,19 @@ function sqlRow(raw: object): Row {
 type AccountName = SqlRequest['account'];
 const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nodesAccount' } as const;
 
-/** Asks the declared database. Only the `write` account can write, and the runner lets it do so within brackets only. */
+/** Sends statements to the declared database. Only the `write` account can write, and the runner uses it only where a teardown follows. */
 export class MysqlProbe {
   readonly #accounts = new Map<AccountName, MysqlAccount>();
-  /** Of the server, so all accounts share it. */
+  /** Reachability is a property of the server, so all accounts share it. */
   readonly #reach = new StoreReach();
-  readonly #waiting = new WaitingTables();
+  readonly #lockedTables = new WaitingTables();
 
   constructor(
     readonly cluster: Cluster,
     readonly tokens: Tokens,
   ) {}
 
-  /** @throws {NeedMissing} where the account is not declared */
+  /** @throws {NeedMissing} if the cluster file does not declare the account */
   async send(request: SqlRequest): Promise<Outcome> {
     const account = this.#account(request.account);
     const values = request.params.map((value) => this.tokens.sqlValue(value));
@@ -63,8 +63,8 @@ export class MysqlProbe {
     const urls = { read: mysql?.url, write: mysql?.writeUrl, nodes: mysql?.nodesAccount };
     const url = urls[name];
     if (!url) throw new NeedMissing(`${SETTINGS[name]} is not declared`);
-    const made = new MysqlAccount(url, name !== 'write', limits.storeTimeoutMs, this.#reach, this.#waiting, mysql?.tls);
-    this.#accounts.set(name, made);
-    return made;
+    const account = new MysqlAccount(url, name !== 'write', limits.storeTimeoutMs, this.#reach, this.#lockedTables, mysql?.tls);
+    this.#accounts.set(name, account);
+    return account;
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { saidIn } from './redis-info.js';
 
-test('of INFO only what explains lost keys and refused writes is kept; flushes of both kinds are added up', () => {
+test('keeps the INFO fields that explain lost keys and rejected writes, and adds up both kinds of flush', () => {
   const info = [
     '# Server',
     'run_id:abc',

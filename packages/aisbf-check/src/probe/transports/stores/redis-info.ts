@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
 
-/** Numbers and states that explain why keys vanish or writes are refused. */
+/** These fields of INFO explain why keys vanish or writes are rejected. */
 const FIELDS: readonly string[] = [
   'run_id',
   'redis_version',
@@ -17,7 +17,7 @@ const FIELDS: readonly string[] = [
 ];
 const FLUSHES = /^cmdstat_flush(?:all|db):calls=(\d+)/gm;
 
-/** What INFO says of those fields, and how often somebody emptied a database (`flushes`). */
+/** Extracts those fields from the output of INFO, and adds how often a database was flushed (`flushes`). */
 export function saidIn(info: string): Readonly<Record<string, string>> {
   const lines = info.split(/\r?\n/).map((line) => line.split(':'));
   const fields = lines.flatMap(([name = '', ...value]) => (FIELDS.includes(name) ? [[name, value.join(':')] as const] : []));
@@ -25,7 +25,7 @@ export function saidIn(info: string): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(fields), flushes: String(flushes) };
 }
 
-/** What a Redis says of itself, and the number of the database in use (`db`). @throws where the account may not ask */
+/** Reads INFO, and adds the number of the selected database (`db`). @throws if the account may not run INFO */
 export const askRedis = async (client: Redis): Promise<Readonly<Record<string, string>>> => ({
   ...saidIn(await client.info('all')),
   db: String(client.options.db ?? 0),

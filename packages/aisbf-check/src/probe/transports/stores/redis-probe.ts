@@ -17,20 +17,20 @@ import { addressOf, redisTls } from './store-tls.js';
 import { speaksPlainRedis, speaksTls } from './tls-or-plain.js';
 import { within } from './with-timeout.js';
 
-/** Names of keys that one scan hands on at most. */
-const MAX_NAMES = 1000;
+/** A scan returns at most this many key names. */
+const MAX_KEY_NAMES = 1000;
 const REDIS_PORT = 6379;
 
-/** What one command on the shared connection answers, or several of a kind. */
-type Look = Exclude<RedisRequest['op'], { readonly name: 'watch' | 'watched' }>;
+/** An operation that only reads, on the shared connection. */
+type ReadOperation = Exclude<RedisRequest['op'], { readonly name: 'watch' | 'watched' }>;
 
 const answered = (answer: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...answer } });
 
-/** Asks the declared Redis for names and lives of keys, never for values. */
+/** Sends probes to the declared Redis. It reads the names and lifetimes of keys, never their values. */
 export class RedisProbe {
   #client: Promise<Redis> | undefined;
   readonly #reach = new StoreReach();
-  #isOther: Promise<boolean> | undefined;
+  #hasTlsMismatch: Promise<boolean> | undefined;
   #watch: RedisWatch | undefined;
 
   constructor(
@@ -39,19 +39,19 @@ export class RedisProbe {
     readonly onTestData: (event: TestDataEvent) => void = () => undefined,
   ) {}
 
-  /** @throws {NeedMissing} where no Redis is declared */
+  /** @throws {NeedMissing} if the cluster file declares no Redis */
   async send({ op }: RedisRequest): Promise<Outcome> {
     const url = this.cluster.redis?.url;
     if (!url) throw new NeedMissing('redis is not declared');
     try {
       this.#reach.check();
-      if (op.name === 'watch') return answered(await this.#watched(url, op.canariesUnder ?? []));
+      if (op.name === 'watch') return answered(await this.#startWatch(url, op.canariesUnder ?? []));
       if (op.name === 'watched')
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.seen(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
     } catch (thrown) {
       if (op.name === 'watch' && this.signal.aborted) return withheld('interrupted', 'the run ended before Redis was watched');
-      return storeUnanswered((await this.#mismatch(url, thrown)) ?? thrown, 'redis.url');
+      return storeUnanswered((await this.#detectTlsMismatch(url, thrown)) ?? thrown, 'redis.url');
     }
   }
 
@@ -62,7 +62,7 @@ export class RedisProbe {
     client?.disconnect();
   }
 
-  async #watched(url: Secret, canariesUnder: readonly string[]): Promise<Omit<RedisResponse, 'kind'>> {
+  async #startWatch(url: Secret, canariesUnder: readonly string[]): Promise<Omit<RedisResponse, 'kind'>> {
     if (this.#watch === undefined) {
       const watch = new RedisWatch(() => this.#connect(url, () => {}), this.cluster.limits.storeTimeoutMs);
       this.#watch = watch;
@@ -89,18 +89,18 @@ export class RedisProbe {
   }
 
   /** Servers and proxies close idle connections, sometimes while a command is being sent. It only reads, so it is sent again on a new connection. */
-  async #read(url: Secret, op: Look): Promise<Omit<RedisResponse, 'kind'>> {
+  async #read(url: Secret, op: ReadOperation): Promise<Omit<RedisResponse, 'kind'>> {
     const isNew = this.#client === undefined;
-    const client = await this.#connected(url);
+    const client = await this.#sharedClient(url);
     try {
-      return await this.#answer(client, op);
+      return await this.#execute(client, op);
     } catch (error) {
       if (isNew || client.status !== 'end') throw error;
-      return await this.#answer(await this.#connected(url), op);
+      return await this.#execute(await this.#sharedClient(url), op);
     }
   }
 
-  async #answer(client: Redis, op: Look): Promise<Omit<RedisResponse, 'kind'>> {
+  async #execute(client: Redis, op: ReadOperation): Promise<Omit<RedisResponse, 'kind'>> {
     if (op.name === 'ttl') return { ttl: await client.ttl(op.key) };
     if (op.name === 'idle') {
       const idleSeconds = await client.object('IDLETIME', op.key);
@@ -111,33 +111,33 @@ export class RedisProbe {
       return { timeMs: Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) };
     }
     const { maxScannedKeys, storeTimeoutMs } = this.cluster.limits;
-    const swept = sweep(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
-    const { keys, truncated } = await within(4 * storeTimeoutMs, swept, 'the sweep over the keys');
+    const scanning = sweep(client, op.name === 'scan' ? op.pattern : undefined, maxScannedKeys);
+    const { keys, truncated } = await within(4 * storeTimeoutMs, scanning, 'the sweep over the keys');
     if (op.name === 'count-by-prefix') {
       const like = op.like === undefined ? undefined : new RegExp(op.like);
       return { ...countByPrefix(keys, op.prefixes, like), truncated };
     }
     const names = [...keys].sort();
-    return { keys: names.slice(0, MAX_NAMES), truncated: truncated || names.length > MAX_NAMES };
+    return { keys: names.slice(0, MAX_KEY_NAMES), truncated: truncated || names.length > MAX_KEY_NAMES };
   }
 
-  /** Why it may be that one side wants TLS and the other does not; looked at once. */
-  async #mismatch(url: Secret, thrown: unknown): Promise<Error | undefined> {
+  /** Returns a clearer error if the failure came from only one side using TLS. The server is tested for that once. */
+  async #detectTlsMismatch(url: Secret, thrown: unknown): Promise<Error | undefined> {
     const to = addressOf(url.reveal(), REDIS_PORT);
     const { storeTimeoutMs } = this.cluster.limits;
     const isTls = this.#tlsOf(url) !== undefined;
     if (isTls ? classifyStoreError(thrown) !== 'store-timeout' : !hungUp(thrown)) return undefined;
-    this.#isOther ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
-    if (!(await this.#isOther)) return undefined;
+    this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
+    if (!(await this.#hasTlsMismatch)) return undefined;
     return isTls ? new TlsMismatch('the server does not use TLS at this port', thrown) : new TlsMismatch(TLS_ONLY, thrown);
   }
 
-  /** `rediss://` alone trusts the authorities of the system. */
+  /** A `rediss://` URL without TLS settings trusts the system's certificate authorities. */
   #tlsOf(url: Secret): Tls | undefined {
     return this.cluster.redis?.tls ?? (url.reveal().startsWith('rediss:') ? {} : undefined);
   }
 
-  #connected(url: Secret): Promise<Redis> {
+  #sharedClient(url: Secret): Promise<Redis> {
     if (this.#client) return this.#client;
     const connecting = this.#connect(url, () => {
       if (this.#client === connecting) this.#client = undefined;
@@ -158,31 +158,31 @@ export class RedisProbe {
       // A Redis that hangs does not close its side, and ioredis would wait two seconds for that.
       disconnectTimeout: 100,
       enableReadyCheck: false,
-      // Neither HELLO nor CLIENT: an account for this tool needs no right that no check uses.
+      // Sending neither HELLO nor CLIENT means that the account needs only the permissions that checks use.
       protocol: 2,
       disableClientInfo: true,
       maxRetriesPerRequest: 0,
-      // One try: whether it answers is what we want to know.
+      // There are no retries, because a failed connection is a result.
       retryStrategy: () => null,
       reconnectOnError: () => false,
     });
-    let said: Error | undefined;
+    let emittedError: Error | undefined;
     client.on('error', (error: Error) => {
-      said = error;
+      emittedError = error;
     });
     client.on('end', forget);
     try {
       await within(storeTimeoutMs + 500, client.connect(), 'the connection to Redis', () => client.disconnect());
-      // A failed SELECT is only told: what is read after it would be of another database.
-      if (said !== undefined) throw said;
+      // A failed SELECT only emits an error event, and later reads would go to the wrong database.
+      if (emittedError !== undefined) throw emittedError;
       this.#reach.reached();
       return client;
     } catch (error) {
       client.disconnect();
       forget();
-      // connect() says only that it is closed; the event before it said why.
-      this.#reach.failed(said ?? error);
-      throw said ?? error;
+      // connect() only reports a closed connection. The earlier error event has the reason.
+      this.#reach.failed(emittedError ?? error);
+      throw emittedError ?? error;
     }
   }
 }

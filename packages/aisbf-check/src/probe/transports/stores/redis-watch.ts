@@ -10,109 +10,110 @@ import { askRedis } from './redis-info.js';
 import { classifyStoreError } from './store-outcome.js';
 import { within } from './with-timeout.js';
 
-const EVERY_MS = 100;
-/** Longer runs look less often: so many looks in the first minute, and about as many in each hour after it. */
-const LONG_RUN_SHARE = 200;
-const SLOWEST_EVERY_MS = 1_000;
-/** What is worth a line of its own in the record. */
-const LATE_MS = 100;
-const MAX_LINES = 200;
-const MAX_LOOKS = 600;
-const MAX_GONE = 20;
-const MAX_WORDS = 5;
-const CANARIES = 2;
-/** Canary keys expire by themselves where they cannot be deleted. */
+const MIN_INTERVAL_MS = 100;
+/** The interval grows to the age of the watch divided by this number, so long runs sample less often. */
+const AGE_PER_INTERVAL = 200;
+const MAX_INTERVAL_MS = 1_000;
+/** A reply that takes this long is recorded individually. */
+const MIN_RECORDED_REPLY_MS = 100;
+const MAX_LATE_REPLIES = 200;
+const MAX_SAMPLES = 600;
+const MAX_LOST_KEYS = 20;
+const MAX_ERROR_MESSAGES = 5;
+const CANARIES_PER_PREFIX = 2;
+/** Canary keys expire after this time, in case they cannot be deleted. */
 export const CANARY_SECONDS = 600;
-/** A canary is written anew long before it expires. */
+/** A canary key is rewritten long before it expires. */
 const RENEWED_AFTER_MS = (CANARY_SECONDS * 1_000) / 2;
-const GONE = -2;
-/** One look in so many writes a key again: writes alone may fail or wait. */
-const WRITE_EVERY = 5;
+/** TTL returns this for a missing key. */
+const TTL_OF_MISSING_KEY = -2;
+/** Every nth sample writes a key, because writes may fail or wait while reads work. */
+const SAMPLES_PER_WRITE = 5;
 
 interface Canary {
   readonly key: string;
-  /** Undefined: it has to be written. */
+  /** Undefined while the key still has to be written. */
   writtenMs?: number | undefined;
 }
 
-type Look = NonNullable<StoreWatch['looks']>[number];
+type Sample = NonNullable<StoreWatch['looks']>[number];
 
 /** A reply of a pipeline. */
 type Reply = readonly [error: Error | null, value?: unknown];
 
 /**
- * Sends small commands over a connection of its own while a run goes on: how long they take, whether writes are accepted, and whether keys
- * stay that nobody has a reason to delete.
+ * Samples Redis over a separate connection throughout a run. It measures how long small commands take, whether writes are accepted, and
+ * whether its canary keys survive, which nobody has a reason to delete.
  */
 export class RedisWatch {
   readonly #began = performance.now();
   readonly #stop = new AbortController();
-  readonly #ownPauses = new OwnPauses();
+  readonly #stalls = new OwnPauses();
   readonly #tookMs: number[] = [];
   readonly #late: StoreWatch['late'][number][] = [];
-  readonly #looks: Look[] = [];
-  readonly #words = new Set<string>();
+  readonly #samples: Sample[] = [];
+  readonly #errorMessages = new Set<string>();
   readonly #denied = new Set<string>();
   readonly #goneAfterMs: number[] = [];
   #canaries: readonly Canary[] = [];
-  /** Written again and again, so it shows nothing about keys that stay. */
+  /** This key is rewritten often to test writes, so it shows nothing about lost keys. */
   #scratch: Canary | undefined;
-  #turn = 0;
-  #tried = 0;
-  #refused = 0;
+  #sampleCount = 0;
+  #writesTried = 0;
+  #writesRejected = 0;
   #written = 0;
   #gone = 0;
-  #lost = 0;
-  readonly #lostWords = new Set<string>();
-  #lookedMs = 0;
-  #before: Readonly<Record<string, string>> | undefined;
+  #lostConnections = 0;
+  readonly #connectionErrors = new Set<string>();
+  #lastReportMs = 0;
+  #firstInfo: Readonly<Record<string, string>> | undefined;
   #client: Redis | undefined;
-  /** Ends the pause before the next look. */
+  /** Ends the pause before the next sample. */
   #wake = new AbortController();
   #working: Promise<void> = Promise.resolve();
 
-  /** @param connect a new connection each time */
+  /** @param connect opens a new connection on each call */
   constructor(
     readonly connect: () => Promise<Redis>,
     readonly timeoutMs: number,
   ) {}
 
-  /** Looks once, then again and again until it is closed. @throws where Redis gives no reply */
+  /** Takes the first sample, and then keeps sampling until `close`. @throws if Redis does not reply */
   async start(): Promise<void> {
     this.#client = await this.connect();
-    this.#before = await this.#said();
-    await this.#look(this.#client);
-    this.#working = this.#goOn();
+    this.#firstInfo = await this.#readInfo();
+    await this.#sample(this.#client);
+    this.#working = this.#keepSampling();
   }
 
   /** Keeps canary keys under these prefixes from now on. They are written at once: before the first chat leaves an entry. */
   keepCanaries(prefixes: readonly string[]): void {
     // New keys would take the place of those that must still be deleted.
     if (this.#canaries.length > 0) return;
-    const under = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
-    this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES }, () => under(prefix)));
-    [this.#scratch] = prefixes.map(under);
+    const newCanary = (prefix: string): Canary => ({ key: `${prefix}aisbf-check:canary:${randomUUID()}` });
+    this.#canaries = prefixes.flatMap((prefix) => Array.from({ length: CANARIES_PER_PREFIX }, () => newCanary(prefix)));
+    [this.#scratch] = prefixes.map(newCanary);
     if (prefixes.length > 0) this.#wake.abort();
   }
 
-  /** What was seen, at the earliest so long after the last time. */
+  /** Returns the measurements so far. It first waits until `afterMs` have passed since the previous call. */
   async seen(afterMs: number, signal: AbortSignal): Promise<StoreWatch> {
-    const waitMs = this.#lookedMs + afterMs - this.#age();
+    const waitMs = this.#lastReportMs + afterMs - this.#age();
     if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
-    this.#lookedMs = this.#age();
-    const now = this.#before === undefined ? undefined : await this.#said();
+    this.#lastReportMs = this.#age();
+    const now = this.#firstInfo === undefined ? undefined : await this.#readInfo();
     const sorted = this.#tookMs.toSorted((a, b) => a - b);
     return {
       forMs: Math.round(this.#age()),
       replies: sorted.length,
       medianMs: Math.round(sorted[Math.floor(sorted.length / 2)] ?? 0),
       late: [...this.#late],
-      ...(this.#late.length > 0 || this.#looks.some(([, , , failed]) => failed) ? { looks: [...this.#looks] } : {}),
-      lost: { times: this.#lost, words: [...this.#lostWords] },
-      writes: { tried: this.#tried, refused: this.#refused, words: [...this.#words] },
+      ...(this.#late.length > 0 || this.#samples.some(([, , , failed]) => failed) ? { looks: [...this.#samples] } : {}),
+      lost: { times: this.#lostConnections, words: [...this.#connectionErrors] },
+      writes: { tried: this.#writesTried, refused: this.#writesRejected, words: [...this.#errorMessages] },
       denied: [...this.#denied],
       canaries: { written: this.#written, gone: this.#gone, goneAfterMs: [...this.#goneAfterMs] },
-      ...(this.#before === undefined || now === undefined ? {} : { said: { before: this.#before, now } }),
+      ...(this.#firstInfo === undefined || now === undefined ? {} : { said: { before: this.#firstInfo, now } }),
     };
   }
 
@@ -120,11 +121,11 @@ export class RedisWatch {
     return [...this.#canaries, this.#scratch].flatMap((canary) => canary?.key ?? []);
   }
 
-  /** Ends it, and deletes the canary keys. @returns why they could not be deleted */
+  /** Stops sampling and deletes the canary keys. Returns the reason if they could not be deleted. */
   async close(): Promise<string | undefined> {
     this.#stop.abort();
     this.#wake.abort();
-    this.#ownPauses.stop();
+    this.#stalls.stop();
     await this.#working;
     try {
       if ([...this.#canaries, this.#scratch].every((canary) => canary?.writtenMs === undefined)) return undefined;
@@ -142,118 +143,119 @@ export class RedisWatch {
     return performance.now() - this.#began;
   }
 
-  async #goOn(): Promise<void> {
+  async #keepSampling(): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const everyMs = Math.min(SLOWEST_EVERY_MS, Math.max(EVERY_MS, this.#age() / LONG_RUN_SHARE));
+      const everyMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#age() / AGE_PER_INTERVAL));
       this.#wake = new AbortController();
       await sleep(everyMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
       if (signal.aborted) return;
-      this.#turn++;
-      const [sentMs, kind] = [this.#age(), this.#nextKind()];
+      this.#sampleCount++;
+      const sentMs = this.#age();
+      const kind = this.#nextKind();
       try {
         this.#client ??= await this.connect();
-        this.#note(sentMs, kind, await this.#look(this.#client));
+        this.#recordSample(sentMs, kind, await this.#sample(this.#client));
       } catch (error) {
         if (signal.aborted) return;
-        this.#lostBy(error);
-        this.#note(sentMs, kind, [error]);
+        this.#recordNoReply(error);
+        this.#recordSample(sentMs, kind, [error]);
         this.#client?.disconnect();
         this.#client = undefined;
       }
     }
   }
 
-  #nextKind(): Look[2] {
+  #nextKind(): Sample[2] {
     if (this.#canaries.length === 0 || this.#denied.has('SET')) return 'pings';
-    return this.#due().toWrite.length > 0 ? 'writes' : 'reads';
+    return this.#dueKeys().toWrite.length > 0 ? 'writes' : 'reads';
   }
 
-  /** The keys that the next look writes, and those that it looks for. */
-  #due(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
+  /** Returns the keys that the next sample writes, and those that it looks up. */
+  #dueKeys(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
     if (this.#denied.has('SET')) return { toWrite: [], toFind: [] };
     const [toWrite, toFind] = partition(
       this.#canaries,
       ({ writtenMs }) => writtenMs === undefined || this.#age() - writtenMs > RENEWED_AFTER_MS,
     );
-    const isWritesTurn = toWrite.length === 0 && this.#turn % WRITE_EVERY === 0;
+    const isWritesTurn = toWrite.length === 0 && this.#sampleCount % SAMPLES_PER_WRITE === 0;
     return isWritesTurn && this.#scratch !== undefined ? { toWrite: [this.#scratch], toFind: [] } : { toWrite, toFind };
   }
 
-  /** What this account may not do, and a fault of this machine, are no failures of Redis. */
-  #note(sentMs: number, kind: Look[2], errors: readonly unknown[]): void {
+  /** Records a sample. Missing permissions and failures of this machine do not count as failures of Redis. */
+  #recordSample(sentMs: number, kind: Sample[2], errors: readonly unknown[]): void {
     const failed = errors.some((error) => !['store-denied', 'store-rejected', 'observer'].includes(classifyStoreError(error)));
-    if (this.#looks.length < MAX_LOOKS) this.#looks.push([Math.round(sentMs), Math.round(this.#age() - sentMs), kind, failed]);
+    if (this.#samples.length < MAX_SAMPLES) this.#samples.push([Math.round(sentMs), Math.round(this.#age() - sentMs), kind, failed]);
   }
 
-  /** No reply in time is a late one; a fault of this machine is nobody's. */
-  #lostBy(error: unknown): void {
+  /** Records a sample without a reply. A time-out counts as a late reply, and a failure of this machine is ignored. */
+  #recordNoReply(error: unknown): void {
     const errorClass = classifyStoreError(error);
     if (errorClass === 'store-timeout') {
-      this.#took(this.#age() - this.timeoutMs, this.timeoutMs, this.#ownPauses.take());
+      this.#recordLatency(this.#age() - this.timeoutMs, this.timeoutMs, this.#stalls.take());
       return;
     }
     if (errorClass === 'observer') return;
-    this.#lost++;
-    if (this.#lostWords.size < MAX_WORDS) this.#lostWords.add(wordsOf(error));
+    this.#lostConnections++;
+    if (this.#connectionErrors.size < MAX_ERROR_MESSAGES) this.#connectionErrors.add(wordsOf(error));
   }
 
-  /** One round trip. @returns the errors among its replies @throws where no reply came */
-  async #look(client: Redis): Promise<readonly Error[]> {
-    const { toWrite, toFind } = this.#due();
+  /** Makes one round trip, and returns the errors among its replies. @throws if no reply came */
+  async #sample(client: Redis): Promise<readonly Error[]> {
+    const { toWrite, toFind } = this.#dueKeys();
     const pipeline = client.pipeline().ping();
     for (const { key } of toWrite) pipeline.set(key, 'canary of aisbf-check', 'EX', CANARY_SECONDS);
     for (const { key } of toFind) pipeline.ttl(key);
-    this.#ownPauses.take();
+    this.#stalls.take();
     const sentMs = this.#age();
     const replies: readonly Reply[] = (await within(this.timeoutMs, pipeline.exec(), 'a look at Redis')) ?? [];
     const tookMs = this.#age() - sentMs;
     const [ping, ...others] = replies;
     const lost = replies.find(([error]) => error !== null && ['store-timeout', 'store-refused'].includes(classifyStoreError(error)))?.[0];
     if (lost) throw lost;
-    this.#took(sentMs, tookMs, this.#ownPauses.take());
-    // A server that cannot save says so to a PING as well.
-    if (ping?.[0]) this.#refusedBy(ping[0], 'PING');
-    for (const [index, canary] of toWrite.entries()) this.#wrote(canary, others[index]?.[0] ?? undefined);
-    for (const [index, canary] of toFind.entries()) this.#found(canary, others[toWrite.length + index]);
+    this.#recordLatency(sentMs, tookMs, this.#stalls.take());
+    // A server that cannot save to disk rejects PING as well.
+    if (ping?.[0]) this.#recordRejection(ping[0], 'PING');
+    for (const [index, canary] of toWrite.entries()) this.#recordWrite(canary, others[index]?.[0] ?? undefined);
+    for (const [index, canary] of toFind.entries()) this.#recordLookup(canary, others[toWrite.length + index]);
     return replies.flatMap(([error]) => error ?? []);
   }
 
-  #took(sentMs: number, tookMs: number, blockedMs: number): void {
+  #recordLatency(sentMs: number, tookMs: number, blockedMs: number): void {
     this.#tookMs.push(tookMs);
-    if (tookMs < LATE_MS || this.#late.length >= MAX_LINES) return;
+    if (tookMs < MIN_RECORDED_REPLY_MS || this.#late.length >= MAX_LATE_REPLIES) return;
     this.#late.push({ sentMs: Math.round(sentMs), tookMs: Math.round(tookMs), blockedMs: Math.round(blockedMs) });
   }
 
-  #wrote(canary: Canary, error: Error | undefined): void {
-    this.#tried++;
+  #recordWrite(canary: Canary, error: Error | undefined): void {
+    this.#writesTried++;
     if (error === undefined) {
       if (canary !== this.#scratch) this.#written++;
       canary.writtenMs = this.#age();
       return;
     }
     if (canary !== this.#scratch) canary.writtenMs = undefined;
-    if (this.#refusedBy(error, 'SET')) this.#refused++;
+    if (this.#recordRejection(error, 'SET')) this.#writesRejected++;
   }
 
-  #found(canary: Canary, reply: Reply | undefined): void {
-    if (reply === undefined || reply[0] || reply[1] !== GONE || canary.writtenMs === undefined) return;
+  #recordLookup(canary: Canary, reply: Reply | undefined): void {
+    if (reply === undefined || reply[0] || reply[1] !== TTL_OF_MISSING_KEY || canary.writtenMs === undefined) return;
     this.#gone++;
-    if (this.#goneAfterMs.length < MAX_GONE) this.#goneAfterMs.push(Math.round(this.#age() - canary.writtenMs));
+    if (this.#goneAfterMs.length < MAX_LOST_KEYS) this.#goneAfterMs.push(Math.round(this.#age() - canary.writtenMs));
     canary.writtenMs = undefined;
   }
 
-  /** Keeps the words of the store. @returns false where this account may not send the command, which says nothing about the store */
-  #refusedBy(error: Error, command: string): boolean {
+  /** Records an error reply. Returns false if the account merely lacks the permission, which says nothing about Redis. */
+  #recordRejection(error: Error, command: string): boolean {
     if (classifyStoreError(error) === 'store-denied') {
       this.#denied.add(command);
       return false;
     }
-    if (this.#words.size < MAX_WORDS) this.#words.add(wordsOf(error));
+    if (this.#errorMessages.size < MAX_ERROR_MESSAGES) this.#errorMessages.add(wordsOf(error));
     return true;
   }
 
-  async #said(): Promise<Readonly<Record<string, string>> | undefined> {
+  async #readInfo(): Promise<Readonly<Record<string, string>> | undefined> {
     try {
       return this.#client === undefined ? undefined : await askRedis(this.#client);
     } catch (error) {

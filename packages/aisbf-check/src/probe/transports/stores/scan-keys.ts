@@ -1,20 +1,20 @@
 import type { Redis } from 'ioredis';
 
-const BATCH = 500;
+const BATCH_SIZE = 500;
 
 /**
- * Names of the keys that match `pattern` (left out: all), by SCAN in batches. It looks at about `mostKeys` keys; `truncated` says that
- * there were more. A key that SCAN returns twice counts once.
+ * Lists the Redis keys that match `pattern` (by default all) with SCAN. It examines about `maxKeys` keys, and sets `truncated` if there
+ * are more. A key that SCAN returns twice counts once.
  */
 export async function sweep(
   client: Redis,
   pattern: string | undefined,
-  mostKeys: number,
+  maxKeys: number,
 ): Promise<{ readonly keys: ReadonlySet<string>; readonly truncated: boolean }> {
   const keys = new Set<string>();
-  const batch = Math.min(BATCH, mostKeys);
+  const batch = Math.min(BATCH_SIZE, maxKeys);
   let cursor = '0';
-  for (let looked = 0; looked < mostKeys; looked += batch) {
+  for (let examined = 0; examined < maxKeys; examined += batch) {
     const [next, found] = await (pattern === undefined
       ? client.scan(cursor, 'COUNT', batch)
       : client.scan(cursor, 'MATCH', pattern, 'COUNT', batch));

@@ -2,12 +2,12 @@ import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
 import { codesOf, isObserversFault, TLS_CODE, wordsOf } from '../error-codes.js';
 
-/** Our own clock ran out before the store answered. */
+/** The store did not respond within this tool's time-out. */
 export class StoreTimeout extends Error {
   override readonly name = 'StoreTimeout';
 }
 
-/** A statement waited for a lock before and would again. */
+/** A statement was skipped because an earlier one timed out on the same lock. */
 export class StoreLocked extends Error {
   override readonly name = 'StoreLocked';
 
@@ -16,7 +16,7 @@ export class StoreLocked extends Error {
   }
 }
 
-/** One side wants TLS, the other does not. */
+/** Only one side of the connection uses TLS. */
 export class TlsMismatch extends Error {
   override readonly name = 'TlsMismatch';
 
@@ -40,15 +40,15 @@ const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
   PROTOCOL_CONNECTION_LOST: 'store-refused',
   ETIMEDOUT: 'store-timeout',
   PROTOCOL_SEQUENCE_TIMEOUT: 'store-timeout',
-  // mysql2's names: the server offers no TLS; the handshake failed.
+  // mysql2 uses these codes when the server offers no TLS, and when the handshake fails.
   HANDSHAKE_NO_SSL_SUPPORT: 'store-tls',
   HANDSHAKE_SSL_ERROR: 'store-tls',
   EPROTO: 'store-tls',
 };
 
 /**
- * MySQL's and MariaDB's error numbers, as names differ between the two and mysql2 knows only some. `REQUIRE SSL` of an account is answered
- * with 1045, as a wrong password is.
+ * Errors of MySQL and MariaDB are matched by number, because their names differ and mysql2 knows only some. An account with `REQUIRE SSL`
+ * gets 1045, like a wrong password.
  */
 const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorClass>([
   [1045, 'store-rejected'],
@@ -78,8 +78,8 @@ const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorCl
   [1836, 'store-read-only'],
 ]);
 
-/** Redis has no codes: its errors begin with a word, the client's own say what happened. The first that fits. */
-const CLASS_OF_WORDS: readonly (readonly [RegExp, ErrorClass])[] = [
+/** Redis errors have no codes, so they are matched by their message. The first match wins. */
+const CLASS_OF_MESSAGE: readonly (readonly [RegExp, ErrorClass])[] = [
   [ACCOUNT_REJECTED, 'store-rejected'],
   [ACCOUNT_DENIED, 'store-denied'],
   [/^ERR (DB index is out of range|invalid DB index|SELECT is not allowed)/, 'store-unknown-database'],
@@ -94,33 +94,33 @@ const CLASS_OF_WORDS: readonly (readonly [RegExp, ErrorClass])[] = [
   [/^(Connection is closed|Stream isn't writeable|Socket closed)/, 'store-refused'],
 ];
 
-/** The server's own error number, where it gave one. */
+/** Returns the `errno` of an error, or 0 if it has none. */
 const numberOf = (thrown: unknown): number =>
   thrown instanceof Error && 'errno' in thrown && typeof thrown.errno === 'number' ? thrown.errno : 0;
 
-/** Why a store gave no answer. What is not known is the statement's failure. */
+/** Classifies an error of MySQL or Redis. An unknown error counts as a failure of that one statement. */
 export function classifyStoreError(thrown: unknown): ErrorClass {
   if (thrown instanceof StoreTimeout) return 'store-timeout';
   if (thrown instanceof TlsMismatch) return 'store-tls';
   if (thrown instanceof StoreLocked) return 'store-locked';
   if (isObserversFault(thrown)) return 'observer';
-  const numbered = CLASS_OF_NUMBER.get(numberOf(thrown));
-  if (numbered !== undefined) return numbered;
+  const byNumber = CLASS_OF_NUMBER.get(numberOf(thrown));
+  if (byNumber !== undefined) return byNumber;
   const codes = codesOf(thrown);
-  const words = thrown instanceof Error ? thrown.message : '';
-  const worded = CLASS_OF_WORDS.find(([pattern]) => pattern.test(words))?.[1];
+  const message = thrown instanceof Error ? thrown.message : '';
+  const byMessage = CLASS_OF_MESSAGE.find(([pattern]) => pattern.test(message))?.[1];
   if (codes.some((code) => TLS_CODE.test(code))) return 'store-tls';
-  const coded = codes.map((code) => CLASS_OF_CODE[code]).find((known) => known !== undefined);
-  return worded ?? coded ?? 'store-error';
+  const byCode = codes.map((code) => CLASS_OF_CODE[code]).find((known) => known !== undefined);
+  return byMessage ?? byCode ?? 'store-error';
 }
 
-/** Whether somebody was there and ended the connection. */
+/** Returns true if the server accepted the connection and then closed it. */
 export const hungUp = (thrown: unknown): boolean =>
   classifyStoreError(thrown) === 'store-refused' &&
   (codesOf(thrown).some((code) => code === 'ECONNRESET' || code === 'EPIPE') ||
     (thrown instanceof Error && /^(Connection is closed|Stream isn't writeable|Socket closed)/.test(thrown.message)));
 
-/** @param setting the key of the cluster file that the store was reached by */
+/** Converts a store's error to an outcome. @param setting the key of the cluster file that holds the store's URL */
 export const storeUnanswered = (thrown: unknown, setting: string): Outcome => ({
   kind: 'unanswered',
   class: classifyStoreError(thrown),

@@ -1,24 +1,24 @@
 import { wordsOf } from '../error-codes.js';
 import { classifyStoreError, StoreTimeout } from './store-outcome.js';
 
-/** Remembers that a store could not be connected to in time, so that not every request waits for that again. */
+/** Remembers that connecting to MySQL or Redis timed out, so that later requests fail at once instead of waiting again. */
 export class StoreReach {
   #reached = false;
-  #gone: StoreTimeout | undefined;
+  #timeout: StoreTimeout | undefined;
 
-  /** A connection stands. */
+  /** Records a successful connection. */
   reached(): void {
     this.#reached = true;
   }
 
-  /** Connecting failed. A refusal costs nothing and is not remembered. */
+  /** Records a failed connection. Only a time-out is remembered, because a refusal costs no time. */
   failed(error: unknown): void {
     if (this.#reached || classifyStoreError(error) !== 'store-timeout') return;
-    this.#gone ??= new StoreTimeout(`known unreachable, not probed again: ${wordsOf(error)}`, { cause: error });
+    this.#timeout ??= new StoreTimeout(`known unreachable, not probed again: ${wordsOf(error)}`, { cause: error });
   }
 
-  /** @throws {StoreTimeout} where connecting makes no sense any more */
+  /** @throws {StoreTimeout} if connecting has timed out and has never succeeded */
   check(): void {
-    if (this.#gone && !this.#reached) throw this.#gone;
+    if (this.#timeout && !this.#reached) throw this.#timeout;
   }
 }

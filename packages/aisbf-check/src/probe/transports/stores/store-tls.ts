@@ -18,7 +18,7 @@ export function addressOf(url: string, defaultPort: number): Address {
   return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: port === '' ? defaultPort : Number(port) };
 }
 
-/** The files of a store's TLS settings. @throws {TlsMismatch} where one cannot be read */
+/** Reads the files of a store's TLS settings. @throws {TlsMismatch} if one cannot be read */
 async function filesOf(tls: Tls): Promise<TlsFiles> {
   try {
     return await tlsOptions(tls);
@@ -27,13 +27,13 @@ async function filesOf(tls: Tls): Promise<TlsFiles> {
   }
 }
 
-/** What ioredis hands on to a TLS connection. The name is checked also where it is an address, which no handshake sends as a name. */
+/** Returns the TLS options for ioredis. The certificate's name is also checked for an IP address, which is not sent as SNI. */
 export async function redisTls(tls: Tls, { host }: Address): Promise<ConnectionOptions> {
   const name = tls.serverName ?? host;
-  const sent = sentServerName(name);
+  const sniName = sentServerName(name);
   return {
     ...(await filesOf(tls)),
-    ...omitUndefined({ servername: sent }),
+    ...omitUndefined({ servername: sniName }),
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
   };
 }
@@ -46,8 +46,8 @@ export interface MysqlTls {
 }
 
 /**
- * What mysql2 takes for TLS. It checks the certificate for the host that it was told, so that is the name to check, and the connection to
- * the real one is made here. For an address it gives Node no name at all, and Node takes the one that the socket calls its host.
+ * Returns the TLS options for mysql2. It checks the certificate against its `host` option, so that gets the expected name, and `stream`
+ * connects to the real address. For an IP address mysql2 passes no name, and Node then uses the socket's `_host`.
  */
 export async function mysqlTls(tls: Tls, to: Address): Promise<MysqlTls> {
   const host = tls.serverName ?? to.host;

@@ -3,8 +3,13 @@ import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Address } from './store-tls.js';
 
-/** Whether that event comes in time; the socket is closed in any case. */
-async function comes(socket: Socket, event: string, withinMs: number, fits: (value: unknown) => boolean = () => true): Promise<boolean> {
+/** Returns true if the socket emits the event in time. It always closes the socket. */
+async function emitsInTime(
+  socket: Socket,
+  event: string,
+  withinMs: number,
+  fits: (value: unknown) => boolean = () => true,
+): Promise<boolean> {
   socket.on('error', () => undefined);
   try {
     const [value]: readonly unknown[] = await once(socket, event, { signal: AbortSignal.timeout(withinMs) });
@@ -17,17 +22,17 @@ async function comes(socket: Socket, event: string, withinMs: number, fits: (val
 }
 
 /**
- * Whether whatever listens there answers a TLS handshake. A server that wants TLS hangs up on plain text without a word, as one that is about
- * to end does. Nothing is sent over the connection, so it matters not whose certificate it is.
+ * Tests whether a server completes a TLS handshake. A server that requires TLS closes a plain connection silently, just like one that is
+ * shutting down. No data is sent, so the certificate need not be verified.
  */
 export const speaksTls = (to: Address, withinMs: number): Promise<boolean> =>
-  comes(connectTls({ ...to, rejectUnauthorized: false }), 'secureConnect', withinMs);
+  emitsInTime(connectTls({ ...to, rejectUnauthorized: false }), 'secureConnect', withinMs);
 
-/** What a reply of Redis begins with: `+PONG`, `-NOAUTH ...`. */
+/** A Redis reply begins with + or -, as in `+PONG` and `-NOAUTH`. */
 const isReply = (data: unknown): boolean => Buffer.isBuffer(data) && /^[+-]/.test(data.toString('latin1', 0, 1));
 
-/** Whether a Redis there answers plain text: it waits in silence for the end of what is a TLS handshake to others. */
+/** Tests whether Redis replies without TLS. Such a server does not reject a TLS handshake, but waits silently for the end of a command. */
 export function speaksPlainRedis(to: Address, withinMs: number): Promise<boolean> {
   const socket = connectPlain(to, () => socket.write('PING\r\n'));
-  return comes(socket, 'data', withinMs, isReply);
+  return emitsInTime(socket, 'data', withinMs, isReply);
 }

@@ -1,0 +1,117 @@
+import { destinationName } from '../../model/key.js';
+import { isTimeout } from '../../model/lost-connection.js';
+import type { Outcome } from '../../model/observation.js';
+import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import type { ObserverWatch } from '../targets/local-machine/load-monitor.js';
+import type { TargetHealth } from '../targets/target-health.js';
+import { withheld } from './permissions.js';
+
+/** A healthy full run takes about 20 s, so a run that loses this much time to stalls is about 45 s old. */
+const MAX_STALLED_MS = 25_000;
+/** Nothing is skipped in a run that is younger than this, nor earlier than 35 s after its observation period could have ended. */
+const MIN_RUN_MS = 45_000;
+const MIN_MS_BEYOND_OBSERVATION = 35_000;
+
+type Request = HttpRequest | ReadRequest;
+
+function targetOf(request: Request): string {
+  if (request.kind === 'http') return destinationName(request.to);
+  return request.kind === 'sql' ? 'MySQL' : 'Redis';
+}
+
+/** Names each provider that a chat may reach on its target. A route with unknown providers counts as one for the whole cluster. */
+function providerLinksOf(request: Request): readonly string[] {
+  if (request.kind !== 'http' || request.chat === undefined) return [];
+  const { sentinel, providers = [] } = request.chat;
+  return sentinel === undefined ? providers.map((provider) => `${provider} on ${targetOf(request)}`) : [sentinel];
+}
+
+/**
+ * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
+ * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
+ * the targets and providers that stalled get no further probes. Healthy targets, specs, writes and clean-up are never affected.
+ */
+export class WaitBudget {
+  /** Holds targets, and provider links for chats: a provider that hangs is no reason to stop probing its node. */
+  readonly #stalled = new Set<string>();
+  readonly #triedLinks = new Set<string>();
+  readonly #minRunMs: number;
+  #stalledMs = 0;
+  /** Concurrent stalls count once, so time before this moment is not counted again. */
+  #countedUntilMs = 0;
+  #lastResponseMs = 0;
+  #chatsInFlight = 0;
+  #lastChatEndMs = Number.NEGATIVE_INFINITY;
+  #isUsedUp = false;
+
+  /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
+  constructor(
+    observeMs: number,
+    readonly health: Pick<TargetHealth, 'hasOnlySlowResponses'>,
+    readonly clock: Pick<ObserverWatch, 'now' | 'takenSince'>,
+  ) {
+    this.#minRunMs = Math.max(MIN_RUN_MS, observeMs + MIN_MS_BEYOND_OBSERVATION);
+  }
+
+  chatStarted(): void {
+    this.#chatsInFlight++;
+  }
+
+  chatEnded(): void {
+    this.#chatsInFlight--;
+    this.#lastChatEndMs = this.clock.now();
+  }
+
+  /** Call this when a request has ended. @param isLateChat true for a completion that exceeded its latency limit */
+  record(request: Request, outcome: Outcome, sentMs: number, isLateChat = false): void {
+    const nowMs = this.clock.now();
+    const stallStartMs = this.#stallStartOf(request, outcome, sentMs, isLateChat);
+    const links = providerLinksOf(request);
+    for (const link of links) this.#triedLinks.add(link);
+    if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
+    if (stallStartMs === undefined) return;
+    for (const name of links.length > 0 ? links : [targetOf(request)]) this.#stalled.add(name);
+    this.#stalledMs += this.clock.takenSince(Math.max(stallStartMs, this.#countedUntilMs));
+    this.#countedUntilMs = nowMs;
+  }
+
+  /** Returns a skipped outcome if the budget is used up and the request would go to something that has stalled. */
+  skipIfUsedUp(request: Request): Outcome | undefined {
+    if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
+    const culprit = [targetOf(request), ...providerLinksOf(request)].find((name) => this.#stalled.has(name));
+    if (culprit === undefined) return undefined;
+    this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.takenSince(0) >= this.#minRunMs;
+    if (!this.#isUsedUp) return undefined;
+    return withheld(
+      'waited-too-long',
+      `${culprit} was slow or timed out, and the run has already lost ${MAX_STALLED_MS / 1000} s to such waits`,
+    );
+  }
+
+  #maySkip(request: Request): boolean {
+    if (request.step !== undefined) return false;
+    // The watch of Redis reports what it has already measured.
+    if (request.kind === 'redis' && request.op.name === 'watched') return false;
+    if (request.kind !== 'http' || request.chat === undefined) return request.effect === 'read';
+    // The first chat over each provider, and the repeat of a late chat, show whether a provider is the cause.
+    return request.chat.confirms === undefined && providerLinksOf(request).every((link) => this.#triedLinks.has(link));
+  }
+
+  /** Returns when the request began to stall the run, or undefined if it did not. */
+  #stallStartOf(request: Request, outcome: Outcome, sentMs: number, isLateChat: boolean): number | undefined {
+    if (request.step !== undefined) return undefined;
+    if (outcome.kind === 'unanswered') return isTimeout(outcome.class) || outcome.class === 'store-timeout' ? sentMs : undefined;
+    if (request.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
+    // Concurrent chats delay each other.
+    if (request.chat !== undefined) return isLateChat && request.chat.atOnce !== true ? sentMs : undefined;
+    const { status, headersMs } = outcome.answer;
+    if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
+    // A healthy node may serve nobody while it waits for a slow model.
+    if (this.#chatsInFlight > 0 || this.#lastChatEndMs > sentMs) return undefined;
+    if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
+    // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
+    const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
+    return isSlow(this.clock.now() - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;
+  }
+}

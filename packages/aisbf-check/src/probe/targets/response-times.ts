@@ -1,0 +1,47 @@
+import type { HttpRequest } from '../../model/probe-request.js';
+
+/** A request that waits this many times longer than the slowest response is hanging, and not merely slow. */
+const SLOWEST_FACTOR = 10;
+/** This many times the mean response is enough to see a stopped target come back. */
+const MEAN_FACTOR = 3;
+/** Fewer responses say little about how slow the next one may be. */
+const MIN_RESPONSES = 5;
+
+interface Statistics {
+  slowestMs: number;
+  totalMs: number;
+  count: number;
+}
+
+export const ALL_READS = 'reads';
+export const ALL_CHATS = 'chats';
+
+/** The query is dropped, because most probes add a random one to bypass caches. */
+export const endpointOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
+
+/** Returns the groups that a request belongs to, the most specific first. */
+const groupsOf = (request: HttpRequest): readonly string[] => (request.chat === undefined ? [endpointOf(request), ALL_READS] : [ALL_CHATS]);
+
+/** Collects the response times of the whole cluster by group (an endpoint, all reads, or all chats), and derives time-outs from them. */
+export class ResponseTimes {
+  readonly #groups = new Map<string, Statistics>();
+
+  record(request: HttpRequest, headersMs: number): void {
+    for (const group of groupsOf(request)) {
+      const { slowestMs = 0, totalMs = 0, count = 0 } = this.#groups.get(group) ?? {};
+      this.#groups.set(group, { slowestMs: Math.max(slowestMs, headersMs), totalMs: totalMs + headersMs, count: count + 1 });
+    }
+  }
+
+  /** Returns a time-out of at least `minMs` that no slow response would reach, or undefined if the group has too few responses. */
+  safeTimeoutMs(group: string, minMs: number): number | undefined {
+    const { slowestMs = 0, count = 0 } = this.#groups.get(group) ?? {};
+    return count < MIN_RESPONSES ? undefined : Math.max(minMs, SLOWEST_FACTOR * slowestMs);
+  }
+
+  /** Returns a time-out of at least `minMs` that a typical response would not reach, or undefined if no similar request got one. */
+  shortTimeoutMs(request: HttpRequest, minMs: number): number | undefined {
+    const [statistics] = groupsOf(request).flatMap((group) => this.#groups.get(group) ?? []);
+    return statistics && Math.max(minMs, Math.ceil((MEAN_FACTOR * statistics.totalMs) / statistics.count));
+  }
+}
