@@ -5,6 +5,7 @@ import type { ErrorClass } from '../model/observation.js';
 import { oncePer } from '../model/once.js';
 import type { Refusal } from '../model/refusal.js';
 import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
+import type { CheckId } from './check-ids.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
 /** Reading a judged view: test cases by check and place, and the data of their results. */
@@ -66,6 +67,9 @@ export const passed = (testCase: JudgedCase): boolean => testCase.verdict.status
 export const judged = (testCase: JudgedCase): boolean => failed(testCase) || passed(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
   testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
+
+/** The check of a test case is any string, because users write checks too. */
+export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === cell.check);
 
 /** The code of a result is any string, because users' own checks have codes too. */
 const hasCodeAmong = ({ verdict }: JudgedCase, codes: readonly string[]): boolean => codes.includes(verdict.code);
@@ -135,7 +139,7 @@ export const identityOf = (view: RunView, id: string | undefined): Identity | un
 
 export const isUser = (view: RunView, id: string | undefined): boolean => identityOf(view, id)?.kind === 'user';
 
-export const casesOf = (view: RunView, check: string): readonly JudgedCase[] => byCheck(view).get(check) ?? [];
+export const casesOf = (view: RunView, check: CheckId): readonly JudgedCase[] => byCheck(view).get(check) ?? [];
 
 /** What nodes say of their own health; not: whether they serve every new connection. */
 export const healthCases = oncePer((view: RunView): readonly JudgedCase[] =>
@@ -146,11 +150,11 @@ export const healthCases = oncePer((view: RunView): readonly JudgedCase[] =>
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
 
 /** Checks that hold the matrix's chats against limits: a chat is judged by all of them together. */
-const LIMITS: readonly string[] = ['latency', 'cost'];
+const LIMITS: readonly CheckId[] = ['latency', 'cost'];
 
 /** Whether a test case is a chat of the matrix, or one against a limit. */
-export const isChat = ({ cell }: JudgedCase): boolean =>
-  cell.route !== undefined && (cell.check === 'route-matrix' || LIMITS.includes(cell.check));
+export const isChat = (testCase: JudgedCase): boolean =>
+  testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMITS);
 
 /** Which chat it is, whatever check looks at it. */
 const chatName = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);

@@ -1,4 +1,4 @@
-import { countsSentence, statesCounts } from '../diagnose/describe/counts-sentence.js';
+import { countsSentence, leadsWithCounts } from '../diagnose/describe/counts-sentence.js';
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 
@@ -47,6 +47,6 @@ export const alternativeWords = ({ rivals }: Finding): string =>
 
 /** The counts of a finding as a sentence. The diagnosis makes it the first fact where there are suspects. */
 export function evidenceWords({ culprits, evidence }: Finding): string {
-  const [first = ''] = evidence.facts;
-  return statesCounts(first, evidence) ? first : countsSentence(evidence, culprits);
+  const [first] = evidence.facts;
+  return first !== undefined && leadsWithCounts(evidence, culprits) ? first : countsSentence(evidence, culprits);
 }

@@ -1,9 +1,9 @@
 import { severityRank } from 'aisbf-check';
-import { titleForAll } from 'aisbf-check/runs';
 import { groupBy, maxBy, uniqBy } from 'es-toolkit';
 import type { ToldEpisode } from '../alerts/due-alerts.js';
 import type { Episode } from '../history/episodes.js';
-import { causeKey, findingIn } from './cause-key.js';
+import { causeKey, nodesIn } from './cause-key.js';
+import { sharedTitle } from './shared-title.js';
 
 /** What became of the findings of one cluster, the latest first. */
 export interface ClusterEpisodes {
@@ -29,10 +29,7 @@ function together(key: string, all: readonly Placed[]): CauseEpisode {
   // A cluster in which it is over says nothing of the others.
   const told = live.length > 0 ? live : open.length > 0 ? open : all;
   const clusters = told.map(({ cluster }) => cluster);
-  const title = titleForAll(
-    findingIn(key),
-    told.map((one) => one.title),
-  );
+  const title = sharedTitle(told.map((episode) => ({ title: episode.title, nodes: nodesIn(episode.fingerprint) })));
   return {
     fingerprint: key,
     title: `${title} (${clusters.length === 1 ? clusters[0] : `${clusters.length} clusters`})`,

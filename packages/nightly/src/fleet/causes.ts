@@ -1,15 +1,17 @@
 import { type Document, type Finding, fingerprintOf, severityRank } from 'aisbf-check';
-import { titleForAll } from 'aisbf-check/runs';
 import { groupBy, orderBy } from 'es-toolkit';
 import { causeKey } from './cause-key.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import { correlationsOf } from './correlation.js';
 import type { FleetCause } from './fleet-document-schema.js';
+import { sharedTitle } from './shared-title.js';
 
 interface Found {
   readonly cluster: string;
   readonly finding: Finding;
 }
+
+const suspectedNodes = ({ culprits }: Finding): string[] => culprits.flatMap(({ factor, level }) => (factor === 'node' ? [level] : []));
 
 const isLive = ({ finding }: Found): boolean => finding.waived === null;
 
@@ -29,13 +31,10 @@ function causeOf(key: string, found: readonly Found[], outcomes: readonly Cluste
   return {
     key,
     ...{ finding: finding.id, severity: finding.severity, layer: finding.layer, fix: finding.fix },
-    title: titleForAll(
-      finding.id,
-      found.map((one) => one.finding.title),
-    ),
+    title: sharedTitle(found.map((member) => ({ title: member.finding.title, nodes: suspectedNodes(member.finding) }))),
     clusters: sorted.map((one) => ({
       cluster: one.cluster,
-      nodes: one.finding.culprits.flatMap(({ factor, level }) => (factor === 'node' ? [level] : [])),
+      nodes: suspectedNodes(one.finding),
       isWaived: !isLive(one),
     })),
     evaluated: evaluated.length,

@@ -7,8 +7,8 @@ export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLe
 export { readConfigurationText, readTokenText } from '../../cluster-file/read-text.js';
 export { NO_PROXY_AT_ALL, saidProxy } from '../../cluster-file/with-proxy.js';
 export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../../cluster-file/without-secrets.js';
+export { titleForAll, titleValues } from '../../compat/title-for-all.js';
 export { parseModel } from '../../contracts/model-grammar.js';
-export { titleForAll, titleValues } from '../../diagnose/describe/title-for-all.js';
 export { checksThatShow } from '../../diagnose/diagnose.js';
 export { locate } from '../../diagnose/locate/locate.js';
 export { notifySecrets, secretsOf } from '../../probe/transports/tokens.js';

@@ -1,3 +1,4 @@
+import type { CheckId } from '../../judge/check-ids.js';
 import { casesOf, groupedBy, identityOf, isUser, judged, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
@@ -6,7 +7,7 @@ import type { Claim } from '../rule.js';
 import type { Counted } from './counts-sentence.js';
 
 /** Checks that send the token or password of a user without naming a user identity. */
-const USER_CHECKS: readonly string[] = ['shared-database', 'revocation', 'dashboard-session'];
+const USER_CHECKS: readonly CheckId[] = ['shared-database', 'revocation', 'dashboard-session'];
 
 /** `a`, `a and b`, `a and 3 other checks`. */
 const checkNames = ([first = '', ...others]: readonly string[]): string =>
@@ -22,7 +23,7 @@ export function countedTests(view: RunView, cases: readonly JudgedCase[], { culp
     return { noun: 'test', which: new Set(cases.map(({ cell }) => cell.part)).size === 1 ? 'of this spec' : 'of these specs', isAll: true };
   if (checks.length > 1 && !culprits.some(({ factor }) => factor === 'identity')) {
     const needsUser = ({ cell }: JudgedCase) =>
-      isUser(view, cell.identity) || (cell.node !== undefined && USER_CHECKS.includes(cell.check));
+      isUser(view, cell.identity) || (cell.node !== undefined && USER_CHECKS.some((id) => id === cell.check));
     if (cases.every(needsUser)) {
       // A node on a copy of the database still accepts the tokens that were copied.
       const isAccepted = view.cells.some(

@@ -59,6 +59,9 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   return `${here}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
 }
 
-/** Whether a fact begins with these counts. */
-export const statesCounts = (fact: string, { inside }: Counts): boolean =>
-  new RegExp(`^(all )?${inside.failed} (of ${inside.of} |(test|request|chat)s? .*\\bfail)`).test(fact);
+/** Whether the first fact of a finding is the sentence with its counts. That sentence needs suspects, and counts that point to them. */
+export function leadsWithCounts({ inside, outside }: Counts, suspects: readonly Suspect[]): boolean {
+  // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
+  const isOutvoting = inside.failed === 0 && outside.failed > 0;
+  return suspects.length > 0 && inside.of > 0 && !isOutvoting;
+}

@@ -5,7 +5,7 @@ import { oncePer } from '../../model/once.js';
 import { canTell, fieldsWithout, type NameField, nameBy, takesPart } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { countedTests } from './counted-tests.js';
-import { countsSentence } from './counts-sentence.js';
+import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(failed).length, of: cases.length });
 
@@ -53,9 +53,7 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const inside = tally(counted);
   const controls = population.filter((testCase) => !takesPart(testCase, culprits));
   const outside = tally(controls);
-  // If the suspects are the majority, comparisons fail on the other nodes only, and the counts would point away from the suspects.
-  const isOutvoting = inside.failed === 0 && outside.failed > 0;
-  if (culprits.length === 0 || inside.of === 0 || isOutvoting) return { inside, outside, facts };
+  if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
   const differsOtherwise = !areEqualButForSuspects(view, counted.filter(failed), controls, culprits);
   const counts = countsSentence({ inside, outside }, culprits, { ...countedTests(view, counted, finding), differsOtherwise });
   return { inside, outside, facts: [counts, ...facts] };

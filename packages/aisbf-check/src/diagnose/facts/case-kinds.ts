@@ -1,12 +1,20 @@
-import { balancerChats, failed, failedWith, identityOf, isUser, refusedAs, responsesCase, text } from '../../judge/result-queries.js';
+import {
+  balancerChats,
+  failed,
+  failedWith,
+  identityOf,
+  isOfCheck,
+  isUser,
+  refusedAs,
+  responsesCase,
+  text,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { isBlocked } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
 /** Questions about what a single test case tests, and how it failed. */
-
-export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly string[]): boolean => checks.includes(cell.check);
 
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 

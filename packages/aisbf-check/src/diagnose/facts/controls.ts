@@ -3,11 +3,13 @@ import {
   casesOf,
   directChats,
   groupedBy,
+  hasCode,
   isNodesOwnError,
   isUser,
   judged,
   passed,
   providersOf,
+  type ResultCode,
   text,
   unique,
 } from '../../judge/result-queries.js';
@@ -22,7 +24,7 @@ import { decisiveExchange } from './gateway-responses.js';
 export interface Control {
   readonly node: string;
   readonly provider: string;
-  readonly outcome: 'ok' | 'cooldown' | { readonly code: string; readonly by?: string };
+  readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
 }
 
 function outcomeOf({ meaning, author }: ResponseReading): Control['outcome'] | undefined {
@@ -75,7 +77,7 @@ const blames = [
   'too-slow',
   'no-answer',
   'too-expensive',
-] as const satisfies readonly string[];
+] as const satisfies readonly ResultCode[];
 
 export type ProviderCode = (typeof blames)[number];
 
@@ -119,7 +121,7 @@ export const controlsOf = oncePer((view: RunView): readonly Control[] => {
     if (withoutAnyChat(view).has(testCase.cell.identity ?? '')) return [];
     const place = { node: testCase.cell.node, provider };
     if (status === 'pass') return [{ ...place, outcome: 'ok' }];
-    if (code === 'in-cooldown') return [{ ...place, outcome: 'cooldown' }];
+    if (hasCode(testCase, 'in-cooldown')) return [{ ...place, outcome: 'cooldown' }];
     // A provider is charged only if it was called: not for what a node, or a proxy in front of it, says by itself.
     if (status !== 'fail' || !isProviderCode(code) || code === 'gateway-error' || isNodesOwnError(testCase)) return [];
     // A node whose provider fails says so: a connection that breaks off is the node's.
@@ -128,7 +130,7 @@ export const controlsOf = oncePer((view: RunView): readonly Control[] => {
     return by === 'client' ? [] : [{ ...place, outcome: by === undefined ? { code } : { code, by } }];
   });
   const known = new Set(fromCases.map(placeName));
-  const doubtful = new Set(view.cells.flatMap(({ verdict }) => (verdict.code === 'observer-failed' ? verdict.evidence : [])));
+  const doubtful = new Set(view.cells.flatMap((testCase) => (hasCode(testCase, 'observer-failed') ? testCase.verdict.evidence : [])));
   const recorded = [...view.seen.all()].flatMap((observation): readonly Control[] => {
     const { key, factors } = observation.question;
     const place = placeOf(observation);
@@ -158,11 +160,11 @@ export interface Standing {
   readonly failing: readonly string[];
   readonly working: readonly string[];
   readonly cooling: readonly string[];
-  readonly codes: readonly string[];
+  readonly codes: readonly ProviderCode[];
 }
 
 /** It completes, for more than the routes allow: whoever is answered so gets through to it. */
-const DEAR: string = 'too-expensive';
+const DEAR: ProviderCode = 'too-expensive';
 
 const isDear = ({ outcome }: Control): boolean => typeof outcome === 'object' && outcome.code === DEAR;
 

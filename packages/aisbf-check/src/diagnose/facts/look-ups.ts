@@ -1,3 +1,4 @@
+import type { CheckId } from '../../judge/check-ids.js';
 import { silentPlaces } from '../../judge/observer/silent-places.js';
 import {
   casesNamed,
@@ -8,6 +9,7 @@ import {
   hasCode,
   healthCases,
   isChat,
+  isOfCheck,
   isUser,
   nodesOf,
   passed,
@@ -33,11 +35,11 @@ export const failsLike = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
 /** Checks whose every test case needs the database of a node. */
-const NEEDS_DATABASE: readonly string[] = ['shared-database', 'revocation', 'config-convergence', 'same-user-config', 'dashboard-session'];
+const NEEDS_DATABASE: readonly CheckId[] = ['shared-database', 'revocation', 'config-convergence', 'same-user-config', 'dashboard-session'];
 
 /** For this a node has to look into its database: a token that is not in its own file, or what a user has saved. */
 const needsDatabase = (view: RunView, { cell }: JudgedCase): boolean =>
-  NEEDS_DATABASE.includes(cell.check) ||
+  NEEDS_DATABASE.some((id) => id === cell.check) ||
   isUser(view, cell.identity) ||
   (cell.identity === undefined && cell.part?.startsWith('wrong-token') === true);
 
@@ -68,7 +70,7 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
 export const effectsOfFailedLookUps = (view: RunView): readonly JudgedCase[] =>
   failedLookUps(view).length === 0 ? [] : withoutDatabase(view);
 
-const REDIS_CHECKS: readonly string[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
+const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
 
 /** What cannot be told of caches while Redis itself is not well. */
 export const untestedCache = (view: RunView): readonly JudgedCase[] =>
@@ -78,8 +80,7 @@ export const untestedCache = (view: RunView): readonly JudgedCase[] =>
 export function silentStore(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
   return (
-    text(testCase, 'setting')?.split('.')[0] ??
-    (REDIS_CHECKS.includes(testCase.cell.check) || testCase.cell.part === 'redis' ? 'redis' : 'mysql')
+    text(testCase, 'setting')?.split('.')[0] ?? (isOfCheck(testCase, ...REDIS_CHECKS) || testCase.cell.part === 'redis' ? 'redis' : 'mysql')
   );
 }
 

@@ -6,6 +6,7 @@ import {
   failedWith,
   hasCode,
   healthCases,
+  isOfCheck,
   nodesOf,
   passed,
   sameChatOnEachNode,
@@ -19,7 +20,7 @@ import { oncePer } from '../../model/once.js';
 
 /** Whatever ends a connection shows a certificate before the node is asked anything: all it tells of answers is why there are none. */
 export const concernsResponses = (testCase: JudgedCase): boolean =>
-  testCase.cell.check !== 'tls' || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
+  !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
 
 /**
  * Nodes that gave us no answer at all: health unanswered, nothing on it passed, and every failure on it is a missing answer.

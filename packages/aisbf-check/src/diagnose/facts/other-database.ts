@@ -1,17 +1,18 @@
-import { acceptedCases, casesOf, directChats, failedWith, isUser, passed, refusedAs, text } from '../../judge/result-queries.js';
+import type { CheckId } from '../../judge/check-ids.js';
+import { acceptedCases, casesOf, directChats, failedWith, isOfCheck, isUser, passed, refusedAs, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { isBlocked } from './consequences.js';
 import { nodesOnOtherDatabase, nodesWithAuthSignal } from './node-states.js';
 
 /** Whoever looks into another database is shown no change of this one. */
-const changeChecks: readonly string[] = ['revocation', 'config-convergence'];
+const changeChecks: readonly CheckId[] = ['revocation', 'config-convergence'];
 
 const unknownToken = (testCase: JudgedCase): boolean => refusedAs(testCase, 'unknown-token');
 
 const ofUser = (view: RunView, testCase: JudgedCase): boolean => {
   const item = view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part);
-  return isUser(view, testCase.cell.identity ?? (testCase.cell.check === 'consistency' ? item?.as : undefined));
+  return isUser(view, testCase.cell.identity ?? (isOfCheck(testCase, 'consistency') ? item?.as : undefined));
 };
 
 export const refusedUser = (view: RunView, testCase: JudgedCase): boolean =>
@@ -23,7 +24,7 @@ const chatRefused = (testCase: JudgedCase): boolean => testCase.verdict.status =
 export const followsDatabase = (view: RunView, testCase: JudgedCase): boolean =>
   ['shared-database', 'migration-level', ...changeChecks].includes(testCase.cell.check) ||
   // A login writes, and a replica takes no writes: released nodes respond with an error then.
-  (testCase.cell.check === 'dashboard-session' && (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlocked(testCase))) ||
+  (isOfCheck(testCase, 'dashboard-session') && (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlocked(testCase))) ||
   refusedUser(view, testCase) ||
   chatRefused(testCase) ||
   (ofUser(view, testCase) && isBlocked(testCase));

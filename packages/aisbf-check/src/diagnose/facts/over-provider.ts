@@ -1,4 +1,4 @@
-import { failed, providersOf, servedNode, text } from '../../judge/result-queries.js';
+import { failed, isOfCheck, providersOf, servedNode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isBlocked } from './consequences.js';
 import { isProviderCode } from './controls.js';
@@ -7,9 +7,7 @@ import { isProviderCode } from './controls.js';
 function withoutChat(testCase: JudgedCase, chatGone: boolean, node: string | undefined): boolean {
   const spared = testCase.verdict.status === 'not-evaluated' && text(testCase, 'because') === 'would-trip-cooldown';
   if (!chatGone && !spared) return false;
-  return (
-    ['shared-cache', 'shared-database'].includes(testCase.cell.check) || (node === undefined && testCase.cell.check === 'prefix-isolation')
-  );
+  return isOfCheck(testCase, 'shared-cache', 'shared-database') || (node === undefined && isOfCheck(testCase, 'prefix-isolation'));
 }
 
 /** Test cases over a provider that its failure accounts for: chats that failed or were not sent, and what had to go without a completion. */

@@ -5,6 +5,7 @@ import {
   failedWith,
   failsWithSameCode,
   isChat,
+  isOfCheck,
   nodesOf,
   passed,
   sameChatOnEachNode,
@@ -25,7 +26,7 @@ export function failsAsWhole(view: RunView, node: string, like: JudgedCase): boo
   const own = directCasesOn(view, node);
   if (isTurnedAway(like)) return own.some(isTurnedAway);
   const alike = own.filter((testCase) => failsWithSameCode(testCase, like));
-  const isNeverInTime = failedWith(like, 'too-slow') && !own.some((testCase) => testCase.cell.check === 'latency' && passed(testCase));
+  const isNeverInTime = failedWith(like, 'too-slow') && !own.some((testCase) => isOfCheck(testCase, 'latency') && passed(testCase));
   return alike.some((testCase) => isNeverInTime || !isChat(testCase));
 }
 

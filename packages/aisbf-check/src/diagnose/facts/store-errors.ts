@@ -1,10 +1,10 @@
-import { casesOf, failedWith, failsWith, groupedBy, hasCode, hasErrorClass, text } from '../../judge/result-queries.js';
+import { casesOf, failedWith, failsWith, groupedBy, hasCode, hasErrorClass, isOfCheck, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { saysMissing } from '../../model/mysql-missing.js';
 import type { ErrorClass } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
-import { hasNode, isOfCheck } from './case-kinds.js';
+import { hasNode } from './case-kinds.js';
 import { seriesAt } from './shown-patterns.js';
 
 /** Questions about the errors that MySQL and Redis returned to this run. */

@@ -1,9 +1,9 @@
 import { intersection } from 'es-toolkit';
-import { failed, failedWith, isChat, passed, unique } from '../../judge/result-queries.js';
+import { failed, failedWith, isChat, isOfCheck, passed, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { counted, fact, listed } from '../describe/fact-text.js';
-import { isOfCheck, isUnknownRoute } from '../facts/case-kinds.js';
+import { isUnknownRoute } from '../facts/case-kinds.js';
 import { declaredItems, itemName, kindsThatNoNodeHas } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';

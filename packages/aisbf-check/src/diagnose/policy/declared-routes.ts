@@ -1,4 +1,4 @@
-import { casesNamed, directChats, failed, isChat, providersOf, text, unique } from '../../judge/result-queries.js';
+import { casesNamed, directChats, failed, isChat, isOfCheck, providersOf, text, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { specOf } from '../../specs/spec-of.js';
 import type { Claim } from '../rule.js';
@@ -6,7 +6,7 @@ import type { Claim } from '../rule.js';
 /** True if the test case tests what the user declared for a route: its chat, its limits, or its stream. */
 export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): boolean =>
   isChat(testCase) ||
-  (testCase.cell.check === 'streaming' &&
+  (isOfCheck(testCase, 'streaming') &&
     ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.streaming === true));
 
 /** True if the run is inconclusive without a result of this test case, whatever warning explains that. */

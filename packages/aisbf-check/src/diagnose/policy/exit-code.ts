@@ -1,6 +1,6 @@
 import type { Check, CheckContext } from '../../checks/core/check.js';
 import { isUndeclared } from '../../checks/core/results.js';
-import { casesOf, text } from '../../judge/result-queries.js';
+import { casesOf, hasCode, hasErrorClass, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Allowance, Effect } from '../../model/effect.js';
@@ -123,7 +123,7 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
 }
 
 /** Our own account may not look there: the finding that says so is about the cluster file, and the test case stays open. */
-const isDenied = ({ verdict }: JudgedCase): boolean => verdict.code === 'store-access' && verdict.data['class'] === 'store-denied';
+const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
 /** Test cases of required checks that came to neither pass nor fail, and that no finding accounts for. */
 export function openCases({ view, explained, checks }: Pick<ExitCodeInput, 'view' | 'explained' | 'checks'>): readonly JudgedCase[] {

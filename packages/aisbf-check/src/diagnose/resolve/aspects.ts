@@ -1,4 +1,5 @@
-import { casesNamed, isChat } from '../../judge/result-queries.js';
+import type { CheckId } from '../../judge/check-ids.js';
+import { casesNamed, isChat, isOfCheck } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -6,13 +7,11 @@ import { isBlocked } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
 /** Checks that look at the chats of route-matrix from another side: where a chat is accounted for, so is what it left them without. */
-const ASPECTS: readonly string[] = ['latency', 'cost', 'streaming'];
+const ASPECTS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
 const nameOf = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const goneWithout = oncePer((view: RunView) =>
-  view.cells.filter((testCase) => ASPECTS.includes(testCase.cell.check) && isBlocked(testCase)),
-);
+const goneWithout = oncePer((view: RunView) => view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECTS) && isBlocked(testCase)));
 
 /** Extends the claim to the latency, cost and streaming cases that were blocked by a chat it explains. */
 export function withAspects(view: RunView, claim: Claim): Claim {

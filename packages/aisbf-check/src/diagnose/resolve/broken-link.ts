@@ -1,4 +1,4 @@
-import { casesNamed, hasCode, judged, unique } from '../../judge/result-queries.js';
+import { casesNamed, hasCode, judged, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
@@ -27,7 +27,7 @@ function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | 
 /** The name of a test case without the place that it was probed from. */
 export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
 
-const NO_RESPONSE: readonly string[] = ['no-answer', 'store-unreachable', 'gateway-error'];
+const NO_RESPONSE: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
 
 /** Whether nothing came back over the link that a claim is about: through the balancer a request takes another one. */
 function isSilent(testCase: JudgedCase, { finding }: Claim): boolean {
@@ -35,7 +35,7 @@ function isSilent(testCase: JudgedCase, { finding }: Claim): boolean {
   return hasCode(testCase, 'no-answer', 'store-unreachable') && (testCase.cell.entry === 'balancer') === isBalancers;
 }
 
-const responded = (testCase: JudgedCase): boolean => judged(testCase) && !NO_RESPONSE.includes(testCase.verdict.code);
+const responded = (testCase: JudgedCase): boolean => judged(testCase) && !hasCode(testCase, ...NO_RESPONSE);
 
 /** The places from where some of these test cases got a response. */
 function reachedFrom(failures: readonly JudgedCase[], others: readonly VantageView[]): readonly string[] {

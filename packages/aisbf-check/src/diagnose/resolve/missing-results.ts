@@ -1,5 +1,5 @@
 import { isUndeclared } from '../../checks/core/results.js';
-import { casesNamed, failed, hasCode } from '../../judge/result-queries.js';
+import { casesNamed, dataIs, failed, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -26,9 +26,9 @@ const evidenceOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observ
 
 /** Left without a result by the run, its permissions, the cluster file or this machine. */
 function isForOwnReason(testCase: JudgedCase, view: RunView): boolean {
-  const { code, data } = testCase.verdict;
-  if (isUndeclared(testCase.verdict) || code === 'store-access' || OWN_REASONS.includes(data['because'])) return true;
-  if (code === 'observer-failed') return data['because'] !== 'busy';
+  const { data } = testCase.verdict;
+  if (isUndeclared(testCase.verdict) || hasCode(testCase, 'store-access') || OWN_REASONS.includes(data['because'])) return true;
+  if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
   return evidenceOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && OWN_REASONS.includes(outcome.because));
 }
 
@@ -68,11 +68,11 @@ function met(suspect: Suspect, testCase: JudgedCase, observation: Observation): 
   return factor === 'route' && testCase.cell.route === level;
 }
 
-const NAMED: readonly string[] = ['node', 'entry', 'provider', 'identity', 'route'];
+const NAMED: readonly Suspect['factor'][] = ['node', 'entry', 'provider', 'identity', 'route'];
 
 /** Whether it needed the results of others. */
-const lacksOthers = ({ verdict: { code, data } }: JudgedCase): boolean =>
-  code === 'need-missing' || data['because'] === 'nobody-to-compare-with' || data['because'] === 'nothing-to-compare-with';
+const lacksOthers = (testCase: JudgedCase): boolean =>
+  hasCode(testCase, 'need-missing') || dataIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
 
 /** Whether a test case came to no result where a finding says that something is wrong. */
 type Accounts = (testCase: JudgedCase, troubles: readonly Observation[]) => boolean;

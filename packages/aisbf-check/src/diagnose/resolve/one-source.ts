@@ -1,5 +1,15 @@
 import { countBy, maxBy, partition } from 'es-toolkit';
-import { casesNamed, count, didNotPass, failed, failedWith, hasCode, type ResultCode, servedNode } from '../../judge/result-queries.js';
+import {
+  casesNamed,
+  count,
+  didNotPass,
+  failed,
+  failedWith,
+  hasCode,
+  isOfCheck,
+  type ResultCode,
+  servedNode,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failuresIn } from '../../patterns/sample.js';
 import type { Series } from '../../patterns/series.js';
@@ -26,7 +36,7 @@ function follows(view: RunView, testCase: JudgedCase, source: Series): boolean {
   const meets = source.site.every(({ kind, id }) => {
     if (kind === 'store')
       return (
-        Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && testCase.cell.check === 'dashboard-session')
+        Object.values(neededStores(view, testCase)).flat().includes(id) || (id === 'mysql' && isOfCheck(testCase, 'dashboard-session'))
       );
     return kind === 'node' ? servedNode(testCase) === id : testCase.cell.entry === 'balancer';
   });

@@ -1,4 +1,14 @@
-import { balancerShare, directCasesOn, failedWith, map, nodesOf, passed, responsesCase, servedNode } from '../../judge/result-queries.js';
+import {
+  balancerShare,
+  directCasesOn,
+  failedWith,
+  isOfCheck,
+  map,
+  nodesOf,
+  passed,
+  responsesCase,
+  servedNode,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { comparisonOf } from '../describe/balancer-text.js';
 import { probeBalancer } from '../describe/follow-up.js';
@@ -19,7 +29,7 @@ const byTheGateway = (responses: JudgedCase): boolean =>
 function isCutOff(view: RunView, node: string): boolean {
   const share = balancerShare(view, node);
   const direct = directCasesOn(view, node);
-  const healthy = direct.some((testCase) => testCase.cell.check === 'node-health' && passed(testCase));
+  const healthy = direct.some((testCase) => isOfCheck(testCase, 'node-health') && passed(testCase));
   return share.failed > 0 && share.failed === share.of && healthy && !direct.some((testCase) => failedWith(testCase, 'no-answer'));
 }
 

@@ -4,6 +4,7 @@ import {
   didNotPass,
   failed,
   failedWith,
+  isOfCheck,
   nodesOf,
   plural,
   type ResultCode,
@@ -100,7 +101,7 @@ function lostTo(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCas
     ...(nodes.length === 0 ? [] : [...responsesFallTo(view, nodes), ...readsFrom(view, nodes)]),
     ...view.cells.filter(
       (testCase) =>
-        testCase.cell.check !== 'tls' && ofBalancer && testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase)),
+        !isOfCheck(testCase, 'tls') && ofBalancer && testCase.cell.entry === 'balancer' && (failed(testCase) || isBlocked(testCase)),
     ),
     ...casesOf(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
   ];

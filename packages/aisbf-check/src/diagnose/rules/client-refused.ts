@@ -3,7 +3,7 @@ import { limitIn, MIN_BURST } from '../../contracts/client-limits.js';
 import type { Responded } from '../../contracts/exchange.js';
 import { httpExchanges } from '../../contracts/exchange.js';
 import { httpResponseOf } from '../../contracts/http-response.js';
-import { didNotPass, directCasesOn, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import { didNotPass, directCasesOn, isOfCheck, nodesOf, plural, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
@@ -73,7 +73,7 @@ function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
     (testCase) =>
       didNotPass(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)) && !testCase.verdict.evidence.some(isOtherTrouble),
   );
-  const hitsRoutes = explains.some(({ cell }) => cell.check === 'route-matrix');
+  const hitsRoutes = explains.some((testCase) => isOfCheck(testCase, 'route-matrix'));
   // A limit that keeps declared routes from being tested has findings of its own.
   if (hitsRoutes && limited.length > 0) return [];
   return [

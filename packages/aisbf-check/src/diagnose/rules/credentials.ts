@@ -4,6 +4,7 @@ import {
   failed,
   failedWith,
   identityOf,
+  isOfCheck,
   isUser,
   nodesOf,
   passed,
@@ -45,7 +46,7 @@ interface Known {
 
 const itemAs = (view: RunView, testCase: JudgedCase): string | undefined =>
   testCase.cell.identity ??
-  (testCase.cell.check === 'consistency' ? view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part)?.as : undefined);
+  (isOfCheck(testCase, 'consistency') ? view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part)?.as : undefined);
 
 /** What of the other test cases had to go without, because this was the only identity of its kind that could have been used. */
 function lackingIt(view: RunView, known: Known, id: string): readonly JudgedCase[] {
@@ -70,7 +71,7 @@ function explained(view: RunView, known: Known, id: string, refusals: readonly R
     (testCase) =>
       refusedAs(testCase, ...refusals) ||
       failedWith(testCase, 'row-differs') ||
-      (testCase.cell.check === 'auth-matrix' && failedWith(testCase, 'refused', 'let-in')),
+      (isOfCheck(testCase, 'auth-matrix') && failedWith(testCase, 'refused', 'let-in')),
   );
   const chats = view.cells.filter((testCase) => testCase.verdict.status === 'unknown' && text(testCase, 'chat') === 'refused');
   const probes = view.cells.filter(

@@ -6,6 +6,7 @@ import {
   failed,
   failedWith,
   groupedBy,
+  isOfCheck,
   isUser,
   nodesOf,
   passed,
@@ -66,7 +67,7 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
       (testCase) =>
         unlisted(testCase) ||
         failedWith(testCase, 'empty') ||
-        ((lacksRoutes || testCase.cell.check === 'shared-cache') && isBlocked(testCase)),
+        ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlocked(testCase)),
     ),
     ...readsFrom(view, [node]),
     ...cache,

@@ -1,4 +1,4 @@
-import { failed, nodesOf, plural, unique } from '../../judge/result-queries.js';
+import { failed, nodesOf, plural, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { ERROR_ADVICE } from '../describe/error-advice.js';
 import { errorsInTheirWords, inTheirWords } from '../describe/in-their-words.js';
@@ -20,7 +20,7 @@ const FINDINGS_BY_CODES = [
   { id: 'provider-malformed-responses', codes: ['garbage', 'unexpected-content'] },
   { id: 'provider-slow', codes: ['too-slow', 'no-answer'] },
   { id: 'provider-too-expensive', codes: ['too-expensive'] },
-] as const satisfies readonly { readonly id: string; readonly codes: readonly string[] }[];
+] as const satisfies readonly { readonly id: string; readonly codes: readonly ResultCode[] }[];
 
 const idFor = (codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id'] | 'provider-down' =>
   FINDINGS_BY_CODES.find((one) => codes.length > 0 && codes.every((code) => one.codes.some((listed) => listed === code)))?.id ??

@@ -1,4 +1,4 @@
-import { casesOf, failed, groupedBy, passed, text, unique } from '../../judge/result-queries.js';
+import { casesOf, failed, groupedBy, isOfCheck, passed, text, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { repeatChat } from '../describe/failed-request.js';
 import { isBlocked } from '../facts/consequences.js';
@@ -38,7 +38,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
   const skippedLimits = view.cells.filter(
     (testCase) =>
       testCase.cell.route === route &&
-      testCase.cell.check !== 'route-matrix' &&
+      !isOfCheck(testCase, 'route-matrix') &&
       identities.includes(testCase.cell.identity ?? '') &&
       isBlocked(testCase),
   );

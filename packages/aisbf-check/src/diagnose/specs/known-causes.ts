@@ -1,5 +1,6 @@
+import type { CheckId } from '../../judge/check-ids.js';
 import { cameLate } from '../../judge/observer/time-verdicts.js';
-import { casesNamed, count, failed, isChat, passed, providersOf, text, texts } from '../../judge/result-queries.js';
+import { casesNamed, count, failed, hasCode, isChat, isOfCheck, passed, providersOf, text, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { isProviderCode } from '../facts/controls.js';
@@ -9,7 +10,7 @@ import type { Claim } from '../rule.js';
 import { casesBySpec, failingNodes, hasError, involves, isOnUnknownNode, specOfCase } from './spec-cases.js';
 
 /** A wrong clock or certificate changes no response, so it cannot explain a wrong one. */
-const CHECKS_WITHOUT_EFFECT: readonly string[] = ['clock-skew', 'tls'];
+const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
 
 /** A claim of the built-in rules, with the failures that it rests on. */
 interface Cause {
@@ -52,7 +53,7 @@ const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
   if (cameLate(testCase)) return failures.some(cameLate);
-  if (levels(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || testCase.verdict.code === 'in-cooldown';
+  if (levels(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
   const providers = providersOf(testCase);
   const isComparable = (failure: JudgedCase): boolean =>
     !isChat(failure) ||
@@ -74,7 +75,7 @@ function stepPassesElsewhere(testCase: JudgedCase, claim: Claim): boolean {
 function explainedBy(view: RunView, cause: Cause, tests: readonly JudgedCase[]): readonly JudgedCase[] {
   const inside = new Set(tests.filter((testCase) => meetsSuspects(view, testCase, cause.claim)));
   const outside = tests.filter((testCase) => !inside.has(testCase));
-  const changesResponses = cause.failures.some(({ cell }) => !CHECKS_WITHOUT_EFFECT.includes(cell.check));
+  const changesResponses = cause.failures.some((failure) => !isOfCheck(failure, ...CHECKS_WITHOUT_EFFECT));
   const passesOutside = changesResponses && (outside.some(passed) || tests.some((testCase) => stepPassesElsewhere(testCase, cause.claim)));
   const explained = [...inside].filter(
     (testCase) =>

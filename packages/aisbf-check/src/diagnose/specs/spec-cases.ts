@@ -1,5 +1,5 @@
 import { generalEvidenceIn } from '../../checks/core/judging.js';
-import { casesOf, groupedBy, servedNode, text, texts } from '../../judge/result-queries.js';
+import { casesOf, groupedBy, hasCode, servedNode, text, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
@@ -21,7 +21,7 @@ export function withoutSpecs<V extends RunView>(view: V): V {
 }
 
 /** Whether a test failed for an error or for time, and not for the content of a well-formed response. */
-export const hasError = ({ verdict }: JudgedCase): boolean => verdict.code !== 'unmet-expectation' && verdict.code !== 'differs';
+export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 
 /** Returns the nodes on which the failed step ran. The list is empty for a store, and for a balancer that does not name the node. */
 export function failingNodes(testCase: JudgedCase): readonly string[] {

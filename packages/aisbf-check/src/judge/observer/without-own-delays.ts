@@ -4,7 +4,7 @@ import type { ObserverHealth } from '../../model/observer-health.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { count } from '../result-queries.js';
+import { count, hasCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 import { componentsThatStandOut, isOfAny } from './stands-out.js';
 import { observationsOf, restsOnTime } from './time-verdicts.js';
@@ -34,7 +34,7 @@ const MIN_STREAMS = 2;
 
 /** Streams whose pieces came at once, several of them while this process had the processor: no pause of ours put them together. */
 function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: ObserverHealth): boolean {
-  if (testCase.verdict.code !== 'buffered') return false;
+  if (!hasCode(testCase, 'buffered')) return false;
   const undisturbed = observationsOf(testCase, seen).filter(({ atMs, durationMs }) =>
     starved.every(([from, to]) => to < atMs || from > atMs + durationMs),
   );
@@ -45,18 +45,17 @@ function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: Ob
  * Whether the load of this machine alone explains how long something took: a process that waits for the processor half of the time needs twice as long.
  */
 function isOwnSlowness(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealth): boolean {
-  const { code } = testCase.verdict;
   // Of many requests one is quick on a busy machine too. Where not one that needed the database was, all of them waited for it.
-  if (code === 'slow' && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
+  if (hasCode(testCase, 'slow') && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
   const ms = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY) * (1 - waitingShare);
-  return code === 'slow' ? !isSlow(ms, 'mysqlLogin') : code === 'too-slow' && ms <= count(testCase, 'max');
+  return hasCode(testCase, 'slow') ? !isSlow(ms, 'mysqlLogin') : hasCode(testCase, 'too-slow') && ms <= count(testCase, 'max');
 }
 
 /** How fast something is needs no result where only this machine was slow: everything else about it is judged by other test cases. */
 const tooBusy = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => {
-  const { code, reason, evidence, factors } = testCase.verdict;
+  const { reason, evidence, factors } = testCase.verdict;
   const verdict: TestResult = {
-    status: code === 'slow' || isOwnSlowness(testCase, observer) ? 'not-applicable' : 'unknown',
+    status: hasCode(testCase, 'slow') || isOwnSlowness(testCase, observer) ? 'not-applicable' : 'unknown',
     code: 'observer-failed',
     reason: `this machine was too busy for a reliable result: ${reason}`,
     evidence,
@@ -73,7 +72,7 @@ const tooBusy = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => 
 export function withoutOwnDelays(all: readonly JudgedCase[], seen: Responses, observer: ObserverHealth | undefined): readonly JudgedCase[] {
   if (observer === undefined) return all;
   const cases = all.map((testCase) =>
-    testCase.verdict.code === 'slow' && isOwnSlowness(testCase, observer) ? tooBusy(testCase, observer) : testCase,
+    hasCode(testCase, 'slow') && isOwnSlowness(testCase, observer) ? tooBusy(testCase, observer) : testCase,
   );
   if (observer.starved.length === 0) return cases;
   const late = cases.filter((testCase) => restsOnTime(testCase) && !isSurelyBuffered(testCase, seen, observer));

@@ -1,7 +1,7 @@
-import { failedWith, failsWith, hasRefusal, refusedAs } from '../../../judge/result-queries.js';
+import { failedWith, failsWith, hasRefusal, isOfCheck, refusedAs } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { counted, fact, listed, nodeNames } from '../../describe/fact-text.js';
-import { hasAcceptedIdentity, isFailedOrBlocked, isOfCheck, isTokenProbe, isUnknownRoute, isUserCase } from '../../facts/case-kinds.js';
+import { hasAcceptedIdentity, isFailedOrBlocked, isTokenProbe, isUnknownRoute, isUserCase } from '../../facts/case-kinds.js';
 import { isBlocked } from '../../facts/consequences.js';
 import { isOnOpenNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { settingSuspect } from '../../facts/suspects.js';

@@ -7,6 +7,7 @@ import {
   hasCode,
   hasRefusal,
   isChat,
+  isOfCheck,
   passed,
   servedNode,
   text,
@@ -18,7 +19,7 @@ import { fact, listed, resultCodes } from '../../describe/fact-text.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { scopeFacts } from '../../describe/scope-text.js';
 import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
-import { balancerTraffic, isBalancerReach, isBalancerReads, isDirect, isFailedOrBlocked, isOfCheck } from '../../facts/case-kinds.js';
+import { balancerTraffic, isBalancerReach, isBalancerReads, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { scopeOfChats } from '../../facts/failure-scope.js';
 import { chatFailsOtherwiseDirectly, chatPassesDirectly, passesOnEveryNode } from '../../facts/node-comparisons.js';

@@ -6,6 +6,7 @@ import {
   failsWith,
   hasErrorClass,
   isChat,
+  isOfCheck,
   map,
   nodesOf,
   numberIn,
@@ -15,7 +16,6 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
 import { fact, factIf, inSeconds, listed, quantity } from '../../describe/fact-text.js';
 import { storeErrors, storeMessages } from '../../describe/store-text.js';
-import { isOfCheck } from '../../facts/case-kinds.js';
 import { isBlocked } from '../../facts/consequences.js';
 import { lateForStore, silentStore, untestedCache, waitingForStore } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';

@@ -1,7 +1,6 @@
 import { dataIs, failedWith, hasErrorClass, isNodesOwnError, text } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { ErrorClass } from '../../../model/observation.js';
-import { TLS_ONLY } from '../../../model/tls-only.js';
 import { counted, fact, fromFailures, listed, listedWithAnd, nodeNames } from '../../describe/fact-text.js';
 import { failedLookUpsFact, storeMessages } from '../../describe/store-text.js';
 import { effectsOfFailedLookUps, failedLookUps, isErrorOfEveryNode, usersWithoutMysql } from '../../facts/look-ups.js';
@@ -35,8 +34,12 @@ function quotedRejections({ view, failures, suspects }: Match): readonly JudgedC
   return rejectsEveryAccount(view) ? view.cells.filter(isMysqlAccessError) : failures;
 }
 
-const demandsTls = (testCase: JudgedCase): boolean =>
-  storeSaid(testCase, /insecure transport/) || text(testCase, 'message')?.includes(TLS_ONLY) === true;
+/** True if MySQL says that it requires TLS, or if it accepted the account only when this run retried with TLS. */
+function demandsTls(view: RunView, testCase: JudgedCase): boolean {
+  const hasErrorNumber = testCase.basis?.status !== undefined;
+  const isAcceptedOverTls = hasErrorClass(testCase, 'store-tls') && !hasErrorNumber && view.ctx.cluster.mysql?.tls === undefined;
+  return isAcceptedOverTls || storeSaid(testCase, /insecure transport/);
+}
 
 const rejectedNodesAccount: Explanation = {
   suspects: () => [nodesAccountSuspect],
@@ -137,7 +140,7 @@ export const nodesAccountRejected = {
       },
     },
     'tls-only': {
-      refinesWhen: (match) => quotedRejections(match).some(demandsTls),
+      refinesWhen: (match) => quotedRejections(match).some((testCase) => demandsTls(match.view, testCase)),
       title: 'MySQL requires TLS, and the nodes connect without it',
       firstCheck: 'On the MySQL server, run `SELECT @@require_secure_transport` and look for `REQUIRE SSL` in `SHOW CREATE USER`.',
     },

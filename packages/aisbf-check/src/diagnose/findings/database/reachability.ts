@@ -1,9 +1,9 @@
-import { casesOf, failedWith, failsWith, hasCode, hasErrorClass, passed } from '../../../judge/result-queries.js';
+import { casesOf, failedWith, failsWith, hasCode, hasErrorClass, isOfCheck, passed } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { counted, distinctValues, fact, factIf, nodeNames } from '../../describe/fact-text.js';
 import { probeIdentity } from '../../describe/follow-up.js';
 import { storeErrors } from '../../describe/store-text.js';
-import { hasNode, isOfCheck, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
+import { hasNode, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { isBlocked, withoutPeers } from '../../facts/consequences.js';
 import {
   failedLookUps,

@@ -1,8 +1,19 @@
-import { casesOf, count, dataIs, failsWith, flag, hasCode, hasErrorClass, isNodesOwnError, passed } from '../../../judge/result-queries.js';
+import {
+  casesOf,
+  count,
+  dataIs,
+  failsWith,
+  flag,
+  hasCode,
+  hasErrorClass,
+  isNodesOwnError,
+  isOfCheck,
+  passed,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { fact, fromFailures, listed, quantity } from '../../describe/fact-text.js';
 import { failedLookUpsFact } from '../../describe/store-text.js';
-import { hasNode, isOfCheck } from '../../facts/case-kinds.js';
+import { hasNode } from '../../facts/case-kinds.js';
 import { effectsOfFailedLookUps, failedLookUps, isLate, silentStore } from '../../facts/look-ups.js';
 import { storeSaid } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';

@@ -1,8 +1,8 @@
 import { partition } from 'es-toolkit';
-import { dataIs, failedWith, isChat, text } from '../../../judge/result-queries.js';
+import { dataIs, failedWith, isChat, isOfCheck, text } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { fact, factIf, inSeconds, listed } from '../../describe/fact-text.js';
-import { isOfCheck, isUnknownRoute } from '../../facts/case-kinds.js';
+import { isUnknownRoute } from '../../facts/case-kinds.js';
 import { isBlocked } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-case.js';

@@ -1,10 +1,10 @@
-import { directChatsOn, failed, isChat, passed, text } from '../../../judge/result-queries.js';
+import { directChatsOn, failed, isChat, isOfCheck, passed, text } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { distinctValues, fact, factIf, listed, nodeNames, resultCodes } from '../../describe/fact-text.js';
 import { probeHealthOften } from '../../describe/follow-up.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import { inFull } from '../../describe/suspect-names.js';
-import { isCacheRead, isOfCheck, providerOf } from '../../facts/case-kinds.js';
+import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { withoutPeers } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
 import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.js';

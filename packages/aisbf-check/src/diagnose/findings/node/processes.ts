@@ -1,11 +1,11 @@
-import { count, dataIs, failed, failedWith, failsWith, hasData, reachCases, texts } from '../../../judge/result-queries.js';
+import { count, dataIs, failed, failedWith, failsWith, hasData, isOfCheck, reachCases, texts } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
 import { sourcesIn } from '../../../patterns/sources.js';
 import { atMost, counted, distinctValues, fact, listed, reasonsOf } from '../../describe/fact-text.js';
 import { probeTokenOften } from '../../describe/follow-up.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
-import { isOfCheck, isUnknownToken } from '../../facts/case-kinds.js';
+import { isUnknownToken } from '../../facts/case-kinds.js';
 import { isServerError } from '../../facts/look-ups.js';
 import { nodePatternOf } from '../../facts/node-of-case.js';
 import { followsDatabase } from '../../facts/other-database.js';

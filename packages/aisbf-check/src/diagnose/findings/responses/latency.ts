@@ -1,8 +1,20 @@
-import { casesOf, count, failedWith, failsWith, flag, hasData, isChat, passed, text, texts } from '../../../judge/result-queries.js';
+import {
+  casesOf,
+  count,
+  failedWith,
+  failsWith,
+  flag,
+  hasData,
+  isChat,
+  isOfCheck,
+  passed,
+  text,
+  texts,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { counted, distinctValues, fact, factIf, fromFailures, listed, nodeNames, quantity } from '../../describe/fact-text.js';
 import { singleIdentityFact } from '../../describe/identity-text.js';
-import { isBalancerReads, isDirect, isOfCheck, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
+import { isBalancerReads, isDirect, isThroughBalancer, providerOf, userTokenProbes } from '../../facts/case-kinds.js';
 import { isBlocked } from '../../facts/consequences.js';
 import { isLate } from '../../facts/look-ups.js';
 import { areOnEveryWorkingNode, areSpecificToNode, passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';

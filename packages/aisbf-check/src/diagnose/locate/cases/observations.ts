@@ -1,4 +1,15 @@
-import { count, failed as hasFailed, judged, map, numberIn, servedNode, text, unique } from '../../../judge/result-queries.js';
+import {
+  count,
+  hasCode,
+  failed as hasFailed,
+  judged,
+  map,
+  numberIn,
+  type ResultCode,
+  servedNode,
+  text,
+  unique,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import type { Json, ProbeCode } from '../../../model/test-result.js';
 import { isProviderCode } from '../../facts/controls.js';
@@ -62,7 +73,7 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
 /** True if the request went through a balancer that does not name the node it chose. */
 const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servedNode(testCase) === undefined;
 
-const CHANCE_CODES: readonly string[] = [
+const CHANCE_CODES: readonly ResultCode[] = [
   'no-answer',
   'garbage',
   'unexpected-status',
@@ -71,14 +82,14 @@ const CHANCE_CODES: readonly string[] = [
   'rate-limited',
   'query-failed',
   'store-unreachable',
-] satisfies readonly ProbeCode[];
+];
 
 /** A node reports these codes only after several attempts at a provider (docs/internals/aisbf/rotations.md, Attempts; docs/internals/aisbf/http.md). */
-const RETRIED_CODES: readonly string[] = ['upstream-failed', 'in-cooldown'];
+const RETRIED_CODES: readonly ResultCode[] = ['upstream-failed', 'in-cooldown'];
 
 /** True if the failure of a single request may be random. A code that is specific to a check rests on several consistent responses. */
-export const mayBeChance = ({ verdict }: JudgedCase): boolean =>
-  !RETRIED_CODES.includes(verdict.code) && (isProviderCode(verdict.code) || CHANCE_CODES.includes(verdict.code));
+export const mayBeChance = (testCase: JudgedCase): boolean =>
+  !hasCode(testCase, ...RETRIED_CODES) && (isProviderCode(testCase.verdict.code) || hasCode(testCase, ...CHANCE_CODES));
 
 /** A failure that cannot be random counts as this many failed requests. */
 const CERTAIN_FAILURE_WEIGHT = 3;
@@ -101,12 +112,12 @@ function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths:
 }
 
 /** A test case that is inconclusive with one of these codes counts as a failure of the store. */
-const STORE_CODES: readonly string[] = ['store-unreachable', 'store-access', 'query-failed'] satisfies readonly ProbeCode[];
+const STORE_CODES: readonly ResultCode[] = ['store-unreachable', 'store-access', 'query-failed'];
 
-const isStoreFailure = ({ verdict }: JudgedCase): boolean => verdict.status === 'unknown' && STORE_CODES.includes(verdict.code);
+const isStoreFailure = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && hasCode(testCase, ...STORE_CODES);
 
 /** True if the node has put the provider in cooldown, which means that the provider failed there earlier. */
-export const isResting = ({ verdict }: JudgedCase): boolean => verdict.status === 'unknown' && verdict.code === 'in-cooldown';
+export const isResting = (testCase: JudgedCase): boolean => testCase.verdict.status === 'unknown' && hasCode(testCase, 'in-cooldown');
 
 /** True if the request was skipped because its target was always slow. It would have been slow too. */
 const isSkippedAsSlow = (testCase: JudgedCase): boolean => text(testCase, 'because') === 'known-slow';

@@ -2,7 +2,6 @@ import { performance } from 'node:perf_hooks';
 import type { Connection, ConnectionOptions, QueryResult } from 'mysql2/promise';
 import type { Tls } from '../../../cluster-file/cluster.js';
 import type { Secret } from '../../../model/secret.js';
-import { TLS_ONLY } from '../../../model/tls-only.js';
 import { type Release, Semaphore } from '../../scheduler/locks.js';
 import type { WaitingTables } from './locked-tables.js';
 import { classifyStoreError, TlsMismatch } from './store-outcome.js';
@@ -135,7 +134,7 @@ export class MysqlAccount {
       return connection;
     } catch (error) {
       this.reach.failed(error);
-      throw (await this.#wantsTls(error)) ? new TlsMismatch(TLS_ONLY, error) : error;
+      throw (await this.#wantsTls(error)) ? new TlsMismatch('the server takes this account over TLS only', error) : error;
     }
   }
 

@@ -5,7 +5,6 @@ import type { Outcome, RedisResponse } from '../../../model/observation.js';
 import type { RedisRequest } from '../../../model/probe-request.js';
 import type { Secret } from '../../../model/secret.js';
 import type { TestDataEvent, TestDataState } from '../../../model/test-data.js';
-import { TLS_ONLY } from '../../../model/tls-only.js';
 import { withheld } from '../../scheduler/permissions.js';
 import { NeedMissing } from '../tokens.js';
 import { countByPrefix } from './count-prefixes.js';
@@ -129,7 +128,7 @@ export class RedisProbe {
     if (isTls ? classifyStoreError(thrown) !== 'store-timeout' : !hungUp(thrown)) return undefined;
     this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
     if (!(await this.#hasTlsMismatch)) return undefined;
-    return isTls ? new TlsMismatch('the server does not use TLS at this port', thrown) : new TlsMismatch(TLS_ONLY, thrown);
+    return isTls ? new TlsMismatch('the server does not use TLS at this port', thrown) : new TlsMismatch('the server takes this account over TLS only', thrown);
   }
 
   /** A `rediss://` URL without TLS settings trusts the system's certificate authorities. */

@@ -1,5 +1,5 @@
-import { findDefinition } from '../findings/catalogue.js';
-import { formsOf, PLACEHOLDER } from '../findings/definition.js';
+import { findDefinition } from '../diagnose/findings/catalogue.js';
+import { formsOf, PLACEHOLDER } from '../diagnose/findings/definition.js';
 
 /** What stands for names that differ from cluster to cluster: they are those of nodes. */
 const GENERAL: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };

@@ -1,0 +1,28 @@
+import { escapeRegExp } from 'es-toolkit';
+
+/** The title of a finding in one cluster, and the nodes that the finding suspects there. */
+export interface ClusterTitle {
+  readonly title: string;
+  readonly nodes: readonly string[];
+}
+
+function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
+  if (node === undefined) return title;
+  const name = new RegExp(`(?:\\bnode )?(?<![\\w-])${escapeRegExp(node)}(?![\\w-])`);
+  return title.replace(name, (_name, offset: number) => (offset === 0 ? 'A node' : 'a node'));
+}
+
+/**
+ * Returns one title for the same finding in several clusters. Each cluster names its nodes differently, so `n3 does not respond` and
+ * `west does not respond` become `A node does not respond`. Any other word that differs, such as a duration, becomes an ellipsis.
+ */
+export function sharedTitle(titles: readonly ClusterTitle[]): string {
+  const first = titles[0]?.title ?? '';
+  if (titles.every(({ title }) => title === first)) return first;
+  // A title abbreviates a list of nodes, so only a single name can be replaced.
+  const withSingleName = titles.filter(({ nodes }) => nodes.length <= 1);
+  const [words, ...others] = withSingleName.map((title) => withoutNodeName(title).split(' '));
+  if (words === undefined) return first;
+  const comparable = others.filter(({ length }) => length === words.length);
+  return words.map((word, index) => (comparable.every((other) => other[index] === word) ? word : '…')).join(' ');
+}
