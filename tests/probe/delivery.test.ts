@@ -53,11 +53,11 @@ it.each([
     'a balancer that compresses twice',
     plain,
     gzip((body) => gzipSync(gzipSync(body))),
-    ['The balancer sends compressed responses that clients cannot read'],
+    ['Compressed responses through the balancer are unreadable'],
   ],
-  ['a balancer that cuts at 4 kB', plain, cut(4096), ['The balancer truncates long responses']],
-  ['a balancer that cuts at 64 kB', plain, cut(65_536), ['The balancer truncates long responses']],
-  ['a balancer with a page for errors', plain, page, ['The balancer replaces errors of the nodes with a success page']],
+  ['a balancer that cuts at 4 kB', plain, cut(4096), ['Long responses through the balancer arrive truncated']],
+  ['a balancer that cuts at 64 kB', plain, cut(65_536), ['Long responses through the balancer arrive truncated']],
+  ['a balancer with a page for errors', plain, page, ['Through the balancer, errors of the nodes arrive as a success page']],
 ])('%s', async (_, atNode, atBalancer, titles) => {
   await using front = await proxy(node.url, atNode);
   await using balancer = await proxy(front.url, atBalancer);

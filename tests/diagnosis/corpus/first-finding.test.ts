@@ -62,11 +62,9 @@ test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])(
 });
 
 const SEED = 35;
-/** A known defect: the run takes back an early finding of these lookalikes. Remove a name when that is corrected. */
-const KNOWN_TAKEN_BACK = ['balancer-queue-is-full', 'node-prints-debug-page', 'sidecars-replace-user-tokens'];
 const isLookalike = (name: string): boolean => packs.some((pack) => pack.name === 'lookalikes' && pack.records.has(name));
 const [lookalikes, others] = partition(all, ({ name }) => isLookalike(name));
-const sample = [...drawn(others, 12, SEED), ...(isWhole() ? lookalikes.filter(({ name }) => !KNOWN_TAKEN_BACK.includes(name)) : [])];
+const sample = [...drawn(others, 12, SEED), ...(isWhole() ? lookalikes : [])];
 
 describe(`every early finding is a final one (${sample.length} of ${all.length} records)`, () => {
   test.each(sample)('$name', (record) => expect(firstWordOf(record).takenBack).toEqual([]));

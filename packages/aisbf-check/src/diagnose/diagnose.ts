@@ -100,6 +100,9 @@ function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] 
   return casesNamed(view, cells).flatMap((testCase) => (mustHaveResult(view, testCase) && didNotPass(testCase) ? [] : testCase.id));
 }
 
+/** True if a finding says only that some requests fail at a component, in no order. That rests on failure rates alone. */
+const hasNoKnownPattern = ({ id, pattern }: Finding): boolean => id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
+
 /** The fewest checks that lead to a finding again. Undefined where it takes all, or where its rule knows a better way to show it. */
 export function checksThatShow(view: RunView, { id, culprits }: Finding): readonly string[] | undefined {
   const claim = claimsIn(view, allRules)
@@ -148,7 +151,7 @@ export function diagnoseFully(
             finding: findings[at],
             cells: claim.explains,
             restsOn: claim.restsOn,
-            ...((isAttributed(claim) || isSpecClaim(claim)) && { isCorrelation: true }),
+            ...((isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(findings[at])) && { isCorrelation: true }),
             ...(findings[at].id === 'requests-fail' && { isGeneral: true }),
           },
         ],

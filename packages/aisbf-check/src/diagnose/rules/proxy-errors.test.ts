@@ -21,7 +21,7 @@ it('a proxy that replaces error responses has another title than one that fails'
   const refusals: Where = (request, one) => http({ node })(request, one) && httpOf(one)?.status === 403;
   expect(titlesWith(instead(refusals, page(403)))).toEqual([`A proxy in front of ${node} replaces its error responses`]);
   expect(titlesWith(instead(http({ node, path: '/api/models' }), page(403)))).toEqual([
-    `A proxy in front of ${node} returns errors for some requests`,
+    `Some requests to ${node} get errors that are not in AISBF's format`,
   ]);
 });
 

@@ -169,7 +169,7 @@ export const balancerFails = {
     },
     streams: {
       refinesWhen: (match) => errorOf(match) === 'streams',
-      title: 'The balancer fails every stream, and passes other chats',
+      title: 'Every stream fails through the balancer, and other chats pass',
       symptom: null,
       firstCheck: STREAMS_CHECK,
     },
@@ -269,13 +269,14 @@ export const balancerReturnsErrors = {
     },
     'no-upstream': { title: NO_UPSTREAM_TITLE, ...noUpstream },
     'no-upstream-after-wait': { title: NO_UPSTREAM_TITLE, ...noUpstreamAfterWait },
-    streams: { title: 'The balancer fails every stream, and passes other chats', symptom: null, firstCheck: STREAMS_CHECK },
+    streams: { title: 'Every stream fails through the balancer, and other chats pass', symptom: null, firstCheck: STREAMS_CHECK },
   },
 } as const satisfies FindingDefinition;
 
 export const balancerRateLimits = {
   id: 'balancer-rate-limits',
-  title: 'The balancer rate-limits this client (HTTP {status})',
+  title: 'Requests through the balancer are rate-limited (HTTP {status})',
+ likely: [{ cause: "the balancer limits the requests of one client", check: "its log has a line for each rejection (nginx: `limiting requests`)" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',

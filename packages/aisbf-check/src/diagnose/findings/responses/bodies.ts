@@ -1,4 +1,5 @@
 import { casesOf, dataIs, failsWith, hasCode, text } from '../../../judge/result-queries.js';
+import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { atMost, fact, firstValue, fromFailures, listed, lowest, quantity } from '../../describe/fact-text.js';
 import { probeLength, probeLong } from '../../describe/follow-up.js';
@@ -40,7 +41,8 @@ const endlessEvidence: Explanation = {
 
 export const requestSizeLimited = {
   id: 'request-size-limited',
-  title: 'The balancer refuses large requests that the nodes accept',
+  title: 'Large requests are refused through the balancer, and not by the nodes',
+ likely: [{ cause: "the balancer limits request bodies, or cannot buffer them", check: "its error log has a line for the refused request" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
   severity: 'error',
   layer: 'balancer',
   symptom: null,
@@ -120,7 +122,8 @@ export const responsesCorrupted = {
       },
     },
     'balancer-encoding': {
-      title: 'The balancer sends compressed responses that clients cannot read',
+      title: 'Compressed responses through the balancer are unreadable',
+ likely: [{ cause: "the balancer unpacks responses, or compresses them twice", check: "search its configuration for compression and body filters" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
       layer: 'balancer',
       symptom: null,
       firstCheck:
@@ -128,7 +131,8 @@ export const responsesCorrupted = {
       detect: { component: 'balancer', codes: ['wrong-encoding'] },
     },
     'balancer-truncated': {
-      title: 'The balancer truncates long responses',
+      title: 'Long responses through the balancer arrive truncated',
+ likely: [{ cause: "the balancer cannot buffer long responses", check: "its error log reports a failed write to a temporary file" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
       layer: 'balancer',
       symptom: null,
       firstCheck: "Read the balancer's error log: can it write to its temporary folder (nginx: `proxy_temp_path`), and is that disk full?",
@@ -163,7 +167,7 @@ export const responsesWithoutEnd = {
   },
   variants: {
     balancer: {
-      title: 'The balancer sends responses that are too long or never end',
+      title: 'Responses through the balancer are too long or never end',
       layer: 'balancer',
       detect: {
         component: 'balancer',

@@ -89,7 +89,7 @@ export const balancerSlow = {
 
       severity: 'warning',
     },
-    'new-connections': { when: someFailureHas('delay', 'slow-to-connect'), title: 'The balancer responds slowly on each new connection' },
+    'new-connections': { when: someFailureHas('delay', 'slow-to-connect'), title: 'New connections to the balancer are slow from here' },
   },
 } as const satisfies FindingDefinition;
 
@@ -176,6 +176,7 @@ export const everyNodeSlow = {
 export const nodePauses = {
   id: 'node-pauses',
   title: '{suspect} responds late intermittently',
+ likely: [{ cause: "the process of {suspect} pauses: a busy machine, swapping, a blocking call", check: "GET / is sometimes late on the node's own machine too" }, { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never late on the node's own machine" }],
   severity: 'warning',
   layer: 'node',
   symptom: null,
@@ -223,7 +224,7 @@ export const requestsDelayed = {
     },
     'beyond-limits': { when: ({ cases }) => cases.some(isLate), severity: 'error' },
     balancer: {
-      title: 'The balancer delays some requests',
+      title: 'Some requests are delayed through the balancer',
       layer: 'balancer',
       firstCheck:
         "Look at the load of the balancer's machine, at reloads of its configuration, and at rules that inspect the quoted request.",
