@@ -122,7 +122,11 @@ export const aFinding = (more: Partial<Finding> = {}): Finding => ({
   layer: 'node',
   fix: 'infrastructure',
   culprits: [{ factor: 'node', level: 'n2' }],
-  evidence: { inside: { failed: 2, of: 2 }, outside: { failed: 0, of: 2 }, facts: ['2 tests fail on n2; the same 2 succeed on the other nodes', 'connection refused on every attempt'] },
+  evidence: {
+    inside: { failed: 2, of: 2 },
+    outside: { failed: 0, of: 2 },
+    facts: ['2 tests fail on n2; the same 2 succeed on the other nodes', 'connection refused on every attempt'],
+  },
   firstCheck: 'Look whether the process runs on n2.',
   next: 'aisbf-check diagnose --node n2',
   checks: ['node-health'],

@@ -46,10 +46,10 @@ function seemsToPause(exchanges: readonly Exchange[]): boolean {
   return responses.some(({ request, tookMs }) => tookMs >= PAUSE_MS && quick.has(request.path));
 }
 
-/** Returns the time within which three quarters of the responses came. */
-function upperQuartileMs(exchanges: readonly Exchange[]): number {
+/** Returns the time within which 90% of the responses came. */
+function p90Ms(exchanges: readonly Exchange[]): number {
   const times = exchanges.map(({ tookMs }) => tookMs).toSorted((a, b) => a - b);
-  return times[Math.floor(0.75 * times.length)] ?? 0;
+  return times[Math.floor(0.9 * times.length)] ?? 0;
 }
 
 /** Finds the pauses of the first node compared with the others. It uses `GET /`, which only the node itself or its link can delay. */
@@ -57,7 +57,7 @@ function pausesIn({ contract }: CheckContext, sent: readonly (readonly Exchange[
   const isRoot = ({ request, http }: Exchange): boolean => http !== undefined && request.path === contract.endpoints.root.path;
   const [suspect = [], ...controls] = sent.map((one) => one.filter(isRoot));
   const pauses = pausesOf(suspect, controls.flat());
-  return { ...pauses, of: suspect.length, exceedsJitter: pauses.longestMs >= 2 * upperQuartileMs(controls.flat()) };
+  return { ...pauses, of: suspect.length, exceedsJitter: pauses.longestMs >= 2 * p90Ms(controls.flat()) };
 }
 
 /** Polls the nodes side by side until the first one has paused often enough, or has not paused for a while. */
@@ -98,7 +98,11 @@ export function* judgePauses(
   const controlTraffic = controls.map(earlierTraffic);
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
   if (!seemsToPause(undisturbed(unqueued, controlTraffic.flat()))) return undefined;
-  const { moments, of, late, longestMs, elsewhere, standsOut, exceedsJitter } = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
+  const { moments, of, late, longestMs, elsewhere, standsOut, exceedsJitter } = yield* watchWithControls(
+    ctx,
+    [node, ...controls],
+    earlierTraffic,
+  );
   // If all nodes are often nearly that late, chance decides which of them crosses the threshold.
   if (!standsOut || !exceedsJitter) return undefined;
   const reason = `${node} was late ${moments} times in ${of} responses, by up to ${longestMs} ms; other nodes ${elsewhere} times`;

@@ -151,7 +151,13 @@ export const providerRateLimits = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
- likely: [{ cause: "The account has reached its rate limit at the provider", check: "the provider's usage page shows the rejected requests" }, { cause: 'A gateway between the nodes and the provider limits the calls', check: "its log has the rejections, and the provider's has none" }],
+  likely: [
+    { cause: 'The account has reached its rate limit at the provider', check: "the provider's usage page shows the rejected requests" },
+    {
+      cause: 'A gateway between the nodes and the provider limits the calls',
+      check: "its log has the rejections, and the provider's has none",
+    },
+  ],
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
 } as const satisfies FindingDefinition;
 
@@ -217,7 +223,10 @@ export const providerRejectsCalls = {
 export const providerSlow = {
   id: 'provider-slow',
   title: 'Provider {suspect} responds too slowly on every node',
- likely: [{ cause: "The provider or its model is slow", check: "a request to its endpoint is as slow from another network" }, { cause: "The nodes' outbound proxy or DNS delays these calls", check: "it is slow from a node's machine only" }],
+  likely: [
+    { cause: 'The provider or its model is slow', check: 'a request to its endpoint is as slow from another network' },
+    { cause: "The nodes' outbound proxy or DNS delays these calls", check: "it is slow from a node's machine only" },
+  ],
   severity: 'error',
   layer: 'provider',
   symptom: null,

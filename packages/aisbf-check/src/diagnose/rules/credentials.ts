@@ -19,10 +19,10 @@ import { probeIdentity } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { isGlobalCase } from '../facts/case-kinds.js';
 import { isBlocked } from '../facts/consequences.js';
+import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
 import { everything } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
-import { exchangesWith } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { exchangedTokens } from './exchanged-tokens.js';
@@ -130,18 +130,18 @@ function propose(view: RunView, known: Known, id: string, pattern: CredentialMis
   return [about(view, known, id, pattern, meant, !kinAccepted)];
 }
 
-/** True if a node served a user's own path to that user. The database then has that user's token. */
-const acceptsSomeUser = (view: RunView): boolean =>
+/** True if a node rejected a user's token as unknown outside the users' paths. That rules out a proxy which changes only those paths. */
+const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
   nodesOf(view)
     .flatMap((node) => exchangesWith(view, node))
-    .some(({ request: { bearer, path }, http }) => bearer.kind === 'identity' && isUser(view, bearer.id) && path.startsWith('/api/u/') && http.status === 200);
+    .filter(({ request: { bearer, path } }) => bearer.kind === 'identity' && isUser(view, bearer.id) && !path.startsWith('/api/u/'))
+    .some(({ reading }) => reading.refusal === 'unknown-token');
 
 /** No node knows any user's token, although they read the declared database: one cause, not one for each user. */
 function everyUser(view: RunView, known: Known): readonly Claim[] {
   const cases = acceptedCases(view).filter(({ cell }) => isUser(view, cell.identity) && known.telling.has(cell.node ?? ''));
   const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const isRead = casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase));
-  if (acceptsSomeUser(view)) return [];
   if (users.length < 2 || !isRead || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
   return [
     makeClaim('credentials', {
@@ -152,6 +152,7 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
         ...users.flatMap((id) => explained(view, known, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => refusedAs(testCase, 'unknown-token') && text(testCase, 'kind') === 'user'),
       ],
+ ...(rejectsUsersOnOtherPaths(view) ? {} : { attribution: 'aliased' as const, rivals: [[everything]] }),
     }),
   ];
 }

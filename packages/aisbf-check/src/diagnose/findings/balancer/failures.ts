@@ -276,7 +276,14 @@ export const balancerReturnsErrors = {
 export const balancerRateLimits = {
   id: 'balancer-rate-limits',
   title: 'Requests through the balancer are rate-limited (HTTP {status})',
- likely: [{ cause: "the balancer limits the requests of one client", check: "its log has a line for each rejection (nginx: `limiting requests`)" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+  likely: [
+    {
+      cause: 'the balancer limits the requests of one client',
+      check: 'its log has a line for each rejection (nginx: `limiting requests`)',
+    },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',

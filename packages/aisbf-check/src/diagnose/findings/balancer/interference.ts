@@ -62,7 +62,14 @@ export const balancerLosesSessions = {
 export const balancerMisdeliversResponses = {
   id: 'balancer-misdelivers-responses',
   title: 'Responses through the balancer reach the wrong client',
- likely: [{ cause: "the balancer caches or mixes up private responses", check: "search its configuration for a response cache (nginx: `proxy_cache`)" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+  likely: [
+    {
+      cause: 'the balancer caches or mixes up private responses',
+      check: 'search its configuration for a response cache (nginx: `proxy_cache`)',
+    },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'critical',
   layer: 'balancer',
   symptom: 'stale-or-cross-environment-cache',
@@ -114,7 +121,14 @@ export const balancerRepeatsChats = {
 export const balancerReplacesErrors = {
   id: 'balancer-replaces-errors',
   title: 'Through the balancer, errors of the nodes arrive as a success page',
- likely: [{ cause: "an error-page rule of the balancer covers the API", check: "search its configuration for that rule (nginx: `error_page`, `try_files`)" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+  likely: [
+    {
+      cause: 'an error-page rule of the balancer covers the API',
+      check: 'search its configuration for that rule (nginx: `error_page`, `try_files`)',
+    },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: null,
@@ -127,7 +141,11 @@ export const balancerReplacesErrors = {
 export const allowedOriginDoubled = {
   id: 'allowed-origin-doubled',
   title: 'Responses through the balancer have a doubled CORS header',
- likely: [{ cause: "a rule of the balancer adds the header", check: "search its configuration for Access-Control-Allow-Origin" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+  likely: [
+    { cause: 'a rule of the balancer adds the header', check: 'search its configuration for Access-Control-Allow-Origin' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'warning',
   layer: 'balancer',
   symptom: null,

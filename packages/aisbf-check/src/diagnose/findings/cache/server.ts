@@ -296,7 +296,13 @@ export const cacheLosesKeys = {
 export const cacheRespondsLate = {
   id: 'cache-responds-late',
   title: 'The shared Redis responds late',
- likely: [{ cause: "Redis is busy: large commands, a slow disk, an overloaded machine", check: "`redis-cli --latency` shows the delays on its own machine too" }, { cause: 'the link to Redis stalls: a tunnel, a proxy, lost packets', check: '`redis-cli --latency` is fast on the machine of Redis' }],
+  likely: [
+    {
+      cause: 'Redis is busy: large commands, a slow disk, an overloaded machine',
+      check: '`redis-cli --latency` shows the delays on its own machine too',
+    },
+    { cause: 'the link to Redis stalls: a tunnel, a proxy, lost packets', check: '`redis-cli --latency` is fast on the machine of Redis' },
+  ],
   severity: 'error',
   layer: 'cache',
   symptom: null,

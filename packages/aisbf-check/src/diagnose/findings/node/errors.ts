@@ -168,8 +168,15 @@ export const nodeMisdeliversResponses = {
 
 export const nodeProxyReturnsErrors = {
   id: 'node-proxy-returns-errors',
-  title: { one: "Some requests to {suspect} get errors that are not in AISBF's format", several: "Requests to {suspects} get errors not in AISBF's format" },
- likely: [{ cause: "a proxy or sidecar in front of {suspects} makes the errors", check: "its log has them, and the node's access log does not" }, { cause: 'a firewall or proxy near this machine makes them', check: "the same request succeeds from an application's machine" }, { cause: "the node's own server or a middleware makes them", check: "the node's access log shows the same status" }],
+  title: {
+    one: "Some requests to {suspect} get errors that are not in AISBF's format",
+    several: "Requests to {suspects} get errors not in AISBF's format",
+  },
+  likely: [
+    { cause: 'a proxy or sidecar in front of {suspects} makes the errors', check: "its log has them, and the node's access log does not" },
+    { cause: 'a firewall or proxy near this machine makes them', check: "the same request succeeds from an application's machine" },
+    { cause: "the node's own server or a middleware makes them", check: "the node's access log shows the same status" },
+  ],
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',

@@ -1,9 +1,9 @@
 import { casesOf, dataIs, failsWith, hasCode, text } from '../../../judge/result-queries.js';
-import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { atMost, fact, firstValue, fromFailures, listed, lowest, quantity } from '../../describe/fact-text.js';
 import { probeLength, probeLong } from '../../describe/follow-up.js';
 import { hasNode, isDirect } from '../../facts/case-kinds.js';
+import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
 
@@ -42,7 +42,11 @@ const endlessEvidence: Explanation = {
 export const requestSizeLimited = {
   id: 'request-size-limited',
   title: 'Large requests are refused through the balancer, and not by the nodes',
- likely: [{ cause: "the balancer limits request bodies, or cannot buffer them", check: "its error log has a line for the refused request" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+  likely: [
+    { cause: 'the balancer limits request bodies, or cannot buffer them', check: 'its error log has a line for the refused request' },
+    EDGE_BEFORE_BALANCER,
+    PROXY_BEHIND_BALANCER,
+  ],
   severity: 'error',
   layer: 'balancer',
   symptom: null,
@@ -123,7 +127,14 @@ export const responsesCorrupted = {
     },
     'balancer-encoding': {
       title: 'Compressed responses through the balancer are unreadable',
- likely: [{ cause: "the balancer unpacks responses, or compresses them twice", check: "search its configuration for compression and body filters" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+      likely: [
+        {
+          cause: 'the balancer unpacks responses, or compresses them twice',
+          check: 'search its configuration for compression and body filters',
+        },
+        EDGE_BEFORE_BALANCER,
+        PROXY_BEHIND_BALANCER,
+      ],
       layer: 'balancer',
       symptom: null,
       firstCheck:
@@ -132,7 +143,11 @@ export const responsesCorrupted = {
     },
     'balancer-truncated': {
       title: 'Long responses through the balancer arrive truncated',
- likely: [{ cause: "the balancer cannot buffer long responses", check: "its error log reports a failed write to a temporary file" }, EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER],
+      likely: [
+        { cause: 'the balancer cannot buffer long responses', check: 'its error log reports a failed write to a temporary file' },
+        EDGE_BEFORE_BALANCER,
+        PROXY_BEHIND_BALANCER,
+      ],
       layer: 'balancer',
       symptom: null,
       firstCheck: "Read the balancer's error log: can it write to its temporary folder (nginx: `proxy_temp_path`), and is that disk full?",

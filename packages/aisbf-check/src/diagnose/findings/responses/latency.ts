@@ -176,7 +176,13 @@ export const everyNodeSlow = {
 export const nodePauses = {
   id: 'node-pauses',
   title: '{suspect} responds late intermittently',
- likely: [{ cause: "the process of {suspect} pauses: a busy machine, swapping, a blocking call", check: "GET / is sometimes late on the node's own machine too" }, { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never late on the node's own machine" }],
+  likely: [
+    {
+      cause: 'the process of {suspect} pauses: a busy machine, swapping, a blocking call',
+      check: "GET / is sometimes late on the node's own machine too",
+    },
+    { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never late on the node's own machine" },
+  ],
   severity: 'warning',
   layer: 'node',
   symptom: null,
