@@ -140,7 +140,8 @@ export const identityOf = (view: RunView, id: string | undefined): Identity | un
 export const isUser = (view: RunView, id: string | undefined): boolean => identityOf(view, id)?.kind === 'user';
 
 /** Returns the test cases of a check. A literal id must be that of a built-in check; a variable may hold the id of a user's check. */
-export const casesOf = <Id extends string>(view: RunView, check: Id & (string extends Id ? unknown : CheckId)): readonly JudgedCase[] => byCheck(view).get(check) ?? [];
+export const casesOf = <Id extends string>(view: RunView, check: Id & (string extends Id ? unknown : CheckId)): readonly JudgedCase[] =>
+  byCheck(view).get(check) ?? [];
 
 /** What nodes say of their own health; not: whether they serve every new connection. */
 export const healthCases = oncePer((view: RunView): readonly JudgedCase[] =>

@@ -1,6 +1,25 @@
 import type { FindingDefinition } from './definition.js';
 
-const PAIR_CHECK = 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.';
+const TIED_PAIR = {
+  title: 'Requests fail {pair}',
+  firstCheck: 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.',
+} as const;
+
+const correlatesWith = <const One extends string, const Several extends string>(one: One, several: Several) =>
+  ({ one: `Failures correlate with ${one} {suspect}`, several: `Failures correlate with ${several} {suspect}` }) as const;
+
+const compareWithAnother = <const Factor extends string>(factor: Factor) =>
+  `Send one failed request with ${factor} {suspect} by hand, then with another ${factor}, and compare the responses.` as const;
+
+/** Returns the wording for a suspect whose failures another component, the rival, explains equally well. */
+const tiedWithRival = <const One extends string, const Several extends string>(one: One, several: Several) =>
+  ({
+    title: {
+      one: `Failures correlate with ${one} {suspect} (or {rivals})`,
+      several: `Failures correlate with ${several} {suspect} (or {rivals})`,
+    },
+    firstCheck: `Send a request with ${one} {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.`,
+  }) as const;
 
 /** The nodes failed with an exception of their own. The suspect then only says which requests run into it. */
 const SERVER_ERROR = {
@@ -36,47 +55,33 @@ export const failuresCorrelateWithEntry = {
 
 export const failuresCorrelateWithIdentity = {
   id: 'failures-correlate-with-identity',
-  title: { one: 'Failures correlate with identity {suspect}', several: 'Failures correlate with identities {suspect}' },
+  title: correlatesWith('identity', 'identities'),
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: null,
-  firstCheck: 'Send one failed request with identity {suspect} by hand, then with another identity, and compare the responses.',
+  firstCheck: compareWithAnother('identity'),
   variants: {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error for requests of {suspect}' },
-    tied: {
-      title: {
-        one: 'Failures correlate with identity {suspect} (or {rivals})',
-        several: 'Failures correlate with identities {suspect} (or {rivals})',
-      },
-      firstCheck:
-        'Send a request with identity {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
-    },
+    tied: tiedWithRival('identity', 'identities'),
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithNode = {
   id: 'failures-correlate-with-node',
-  title: { one: 'Failures correlate with node {suspect}', several: 'Failures correlate with nodes {suspect}' },
+  title: correlatesWith('node', 'nodes'),
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: 'Send one failed request with node {suspect} by hand, then with another node, and compare the responses.',
+  firstCheck: compareWithAnother('node'),
   variants: {
     'server-error': {
       likely: SERVER_ERROR.likely,
       firstCheck: 'Read the traceback of one such request in the log of {suspect}. Then look at what was last changed there.',
     },
-    tied: {
-      title: {
-        one: 'Failures correlate with node {suspect} (or {rivals})',
-        several: 'Failures correlate with nodes {suspect} (or {rivals})',
-      },
-      firstCheck:
-        'Send a request with node {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
-    },
+    tied: tiedWithRival('node', 'nodes'),
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
@@ -91,65 +96,45 @@ export const failuresCorrelateWithPair = {
   firstCheck: 'Send one failed request {pair} by hand. Then change one of the two, and compare the responses.',
   variants: {
     'server-error': SERVER_ERROR,
-    tied: { title: 'Requests fail {pair}', firstCheck: PAIR_CHECK },
+    tied: TIED_PAIR,
     identity: { layer: 'auth', symptom: 'token-works-here-not-there', fix: null },
-    'identity-tied': {
-      title: 'Requests fail {pair}',
-      layer: 'auth',
-      symptom: 'token-works-here-not-there',
-      fix: null,
-      firstCheck: PAIR_CHECK,
-    },
+    'identity-tied': { ...TIED_PAIR, layer: 'auth', symptom: 'token-works-here-not-there', fix: null },
     route: { layer: 'route', symptom: null, fix: null },
-    'route-tied': { title: 'Requests fail {pair}', layer: 'route', symptom: null, fix: null, firstCheck: PAIR_CHECK },
+    'route-tied': { ...TIED_PAIR, layer: 'route', symptom: null, fix: null },
     provider: { layer: 'provider', symptom: null, fix: null },
-    'provider-tied': { title: 'Requests fail {pair}', layer: 'provider', symptom: null, fix: null, firstCheck: PAIR_CHECK },
+    'provider-tied': { ...TIED_PAIR, layer: 'provider', symptom: null, fix: null },
     vantage: { layer: 'network', symptom: null },
-    'vantage-tied': { title: 'Requests fail {pair}', layer: 'network', symptom: null, firstCheck: PAIR_CHECK },
+    'vantage-tied': { ...TIED_PAIR, layer: 'network', symptom: null },
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithProvider = {
   id: 'failures-correlate-with-provider',
-  title: { one: 'Failures correlate with provider {suspect}', several: 'Failures correlate with providers {suspect}' },
+  title: correlatesWith('provider', 'providers'),
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: null,
-  firstCheck: 'Send one failed request with provider {suspect} by hand, then with another provider, and compare the responses.',
+  firstCheck: compareWithAnother('provider'),
   variants: {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error in chats over {suspect}' },
-    tied: {
-      title: {
-        one: 'Failures correlate with provider {suspect} (or {rivals})',
-        several: 'Failures correlate with providers {suspect} (or {rivals})',
-      },
-      firstCheck:
-        'Send a request with provider {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
-    },
+    tied: tiedWithRival('provider', 'providers'),
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithRoute = {
   id: 'failures-correlate-with-route',
-  title: { one: 'Failures correlate with route {suspect}', several: 'Failures correlate with routes {suspect}' },
+  title: correlatesWith('route', 'routes'),
   severity: 'error',
   layer: 'route',
   symptom: null,
   fix: null,
-  firstCheck: 'Send one failed request with route {suspect} by hand, then with another route, and compare the responses.',
+  firstCheck: compareWithAnother('route'),
   variants: {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on route {suspect}' },
-    tied: {
-      title: {
-        one: 'Failures correlate with route {suspect} (or {rivals})',
-        several: 'Failures correlate with routes {suspect} (or {rivals})',
-      },
-      firstCheck:
-        'Send a request with route {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
-    },
+    tied: tiedWithRival('route', 'routes'),
   },
   followsQuotedError: true,
 } as const satisfies FindingDefinition;
@@ -172,7 +157,7 @@ export const failuresCorrelateWithStore = {
 
 export const failuresCorrelateWithVantage = {
   id: 'failures-correlate-with-vantage',
-  title: { one: 'Failures correlate with vantage point {suspect}', several: 'Failures correlate with vantage points {suspect}' },
+  title: correlatesWith('vantage point', 'vantage points'),
   severity: 'error',
   layer: 'network',
   symptom: null,

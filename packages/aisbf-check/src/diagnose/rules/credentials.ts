@@ -152,7 +152,7 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
         ...users.flatMap((id) => explained(view, known, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => refusedAs(testCase, 'unknown-token') && text(testCase, 'kind') === 'user'),
       ],
- ...(rejectsUsersOnOtherPaths(view) ? {} : { attribution: 'aliased' as const, rivals: [[everything]] }),
+      ...(rejectsUsersOnOtherPaths(view) ? {} : { attribution: 'aliased' as const, rivals: [[everything]] }),
     }),
   ];
 }

@@ -27,12 +27,7 @@ import { concernsResponses } from '../../facts/node-states.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { resendChat } from '../next-commands.js';
-import { EDGE_BEFORE_BALANCER, noUpstream, noUpstreamAfterWait, PROXY_BEHIND_BALANCER } from './likely-causes.js';
-
-const STREAMS_CHECK =
-  'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.';
-
-const NO_UPSTREAM_TITLE = 'The balancer reports no available node for some requests';
+import { failingStreams, noUpstream, noUpstreamAfterWait } from './likely-causes.js';
 
 const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
 
@@ -167,12 +162,7 @@ export const balancerFails = {
       title: 'Requests below one path fail through the balancer only',
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
-    streams: {
-      refinesWhen: (match) => errorOf(match) === 'streams',
-      title: 'Every stream fails through the balancer, and other chats pass',
-      symptom: null,
-      firstCheck: STREAMS_CHECK,
-    },
+    streams: { refinesWhen: (match) => errorOf(match) === 'streams', ...failingStreams },
     partly: {
       refinesWhen: (match) => errorOf(match) === 'partly',
       title: 'Some requests fail through the balancer, and on no node directly',
@@ -214,97 +204,4 @@ export const balancerUnreachable = {
       fact`no request to the balancer got a response (${listed(failures, 'class')}); the nodes respond when probed directly`,
     ],
   },
-} as const satisfies FindingDefinition;
-
-export const balancerReturnsErrors = {
-  id: 'balancer-returns-errors',
-  title: 'Some requests through the balancer get a gateway error',
-  likely: [
-    { cause: 'the balancer loses some connections to its upstreams', check: 'its error log has a line for each of these errors' },
-    PROXY_BEHIND_BALANCER,
-    EDGE_BEFORE_BALANCER,
-  ],
-  severity: 'error',
-  layer: 'balancer',
-  symptom: 'every-other-request-fails',
-  fix: 'infrastructure',
-  firstCheck: "Read the balancer's error log at one of these errors: which upstream did it choose, and what went wrong there?",
-  outranks: ['balancer-fails'],
-  variants: {
-    'after-pauses': {
-      title: 'Requests through the balancer get a gateway error after pauses',
-      likely: [
-        {
-          cause: 'the balancer reuses connections that the nodes have closed',
-          check: 'its error log says that the upstream closed or reset the connection',
-        },
-        { cause: 'a firewall or NAT between them forgets idle connections', check: "compare its idle timeout with the balancer's" },
-      ],
-      firstCheck: 'Compare how long the balancer keeps idle connections to the nodes with how long the nodes keep them (uvicorn: 5 s).',
-    },
-    rejects: {
-      title: 'Some requests are rejected through the balancer only',
-      likely: [
-        { cause: 'a rule of the balancer rejects them', check: 'its access log shows them without an upstream' },
-        EDGE_BEFORE_BALANCER,
-        PROXY_BEHIND_BALANCER,
-      ],
-      symptom: null,
-      firstCheck:
-        'Look for a rule of the balancer that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
-    },
-    'one-upstream': {
-      title: 'Some requests fail between the balancer and {suspect}',
-      firstCheck: "From the balancer's machine, send twenty requests to {suspect} at the address in the balancer's configuration.",
-      likely: [
-        {
-          cause: 'the balancer loses some connections to {suspect}',
-          check: "the balancer's error log has a line for each of these errors",
-        },
-        {
-          cause: 'a proxy at that address makes the errors, and the balancer passes them on',
-          check: "the balancer's access log shows the error as the upstream's status",
-        },
-      ],
-    },
-    'no-upstream': { title: NO_UPSTREAM_TITLE, ...noUpstream },
-    'no-upstream-after-wait': { title: NO_UPSTREAM_TITLE, ...noUpstreamAfterWait },
-    streams: { title: 'Every stream fails through the balancer, and other chats pass', symptom: null, firstCheck: STREAMS_CHECK },
-  },
-} as const satisfies FindingDefinition;
-
-export const balancerRateLimits = {
-  id: 'balancer-rate-limits',
-  title: 'Requests through the balancer are rate-limited (HTTP {status})',
-  likely: [
-    {
-      cause: 'the balancer limits the requests of one client',
-      check: 'its log has a line for each rejection (nginx: `limiting requests`)',
-    },
-    EDGE_BEFORE_BALANCER,
-    PROXY_BEHIND_BALANCER,
-  ],
-  severity: 'error',
-  layer: 'balancer',
-  symptom: 'every-other-request-fails',
-  fix: 'harness',
-  firstCheck: "Read the balancer's rate limit for one client address (nginx: limit_req) and compare it with what applications send.",
-  outranks: ['balancer-fails'],
-} as const satisfies FindingDefinition;
-
-export const balancerTimesOut = {
-  id: 'balancer-times-out',
-  title: 'Chats time out through the balancer before the nodes have responded',
-  likely: [
-    { cause: "the balancer's time limit for responses is too short", check: 'its error log reports a timeout for each of these chats' },
-    EDGE_BEFORE_BALANCER,
-    PROXY_BEHIND_BALANCER,
-  ],
-  severity: 'error',
-  layer: 'balancer',
-  symptom: 'every-other-request-fails',
-  fix: 'infrastructure',
-  firstCheck:
-    "Compare the balancer's time limit for responses (nginx: proxy_read_timeout, HAProxy: timeout server) with the slowest route.",
-  outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;

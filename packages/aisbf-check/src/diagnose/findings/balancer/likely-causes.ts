@@ -35,3 +35,10 @@ export const noUpstream: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJE
 
 /** An even wait before the error is a time limit: that of the queue, or that for connecting. */
 export const noUpstreamAfterWait: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
+
+export const failingStreams = {
+  title: 'Every stream fails through the balancer, and other chats pass',
+  symptom: null,
+  firstCheck:
+    'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.',
+} as const satisfies Variant;

@@ -1,29 +1,14 @@
-import {
-  casesOf,
-  count,
-  dataIs,
-  failedWith,
-  failsWith,
-  hasErrorClass,
-  isChat,
-  isOfCheck,
-  map,
-  nodesOf,
-  numberIn,
-  text,
-} from '../../../judge/result-queries.js';
+import { casesOf, dataIs, hasErrorClass, isChat, isOfCheck, map, nodesOf, numberIn } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import type { PatternName } from '../../../model/pattern-name.js';
 import { fact, factIf, inSeconds, listed, quantity } from '../../describe/fact-text.js';
 import { storeErrors, storeMessages } from '../../describe/store-text.js';
 import { isBlocked } from '../../facts/consequences.js';
 import { lateForStore, silentStore, untestedCache, waitingForStore } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';
-import { patternAt } from '../../facts/shown-patterns.js';
 import { isAccessError, isRedisClusterError, storeSaid } from '../../facts/store-errors.js';
-import type { FindingDefinition, Match, Wording } from '../definition.js';
-import { someFailureHas } from '../match-queries.js';
+import type { FindingDefinition, Wording } from '../definition.js';
 import { runRedisCli } from '../next-commands.js';
+import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
 
 const UNREACHABLE_CAUSES: Wording['likely'] = [
   { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
@@ -32,21 +17,6 @@ const UNREACHABLE_CAUSES: Wording['likely'] = [
     check: "`redis-cli PING` succeeds on a node's machine",
   },
 ];
-
-const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
-
-const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');
-
-/** Keys vanish too, because a full Redis evicts what it can, and a new replica drops its keys. */
-const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
-  ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
-  ...untestedCache(view),
-];
-
-function redisFailsIn(view: RunView, ...patterns: readonly PatternName[]): boolean {
-  const pattern = patternAt(view, 'store', 'redis');
-  return pattern !== undefined && patterns.includes(pattern);
-}
 
 const needsRedis = ({ seen }: RunView, { verdict }: JudgedCase): boolean =>
   verdict.evidence.some((key) => {
@@ -157,138 +127,6 @@ export const cacheUnreachable = {
         ],
         next: runRedisCli('PING'),
       },
-    },
-  },
-} as const satisfies FindingDefinition;
-
-export const cacheRefusesWrites = {
-  id: 'cache-refuses-writes',
-  title: 'The shared Redis refuses writes',
-  severity: 'error',
-  layer: 'cache',
-  symptom: null,
-  fix: 'infrastructure',
-  firstCheck: 'Run `redis-cli INFO`: role, used_memory against maxmemory, and the state of the last save.',
-  detect: {
-    component: 'redis',
-    codes: ['writes-refused'],
-    explains: effectsOfRefusedWrites,
-    facts({ failures }) {
-      const refusing = failures.filter((testCase) => count(testCase, 'refused') > 0);
-      return [
-        fact`Redis said: ${listed(failures, 'words')}`,
-        fact`${listed(refusing, 'refused')} of ${quantity(refusing, 'tried', 'write')} of this run were refused`,
-      ];
-    },
-    next: runRedisCli('INFO'),
-  },
-  variants: {
-    full: {
-      when: someFailureHas('cause', 'full'),
-      next: runRedisCli('INFO memory'),
-      title: 'The shared Redis is full and refuses writes',
-      firstCheck: 'Run `redis-cli INFO memory`: used_memory has reached maxmemory, and maxmemory_policy is noeviction.',
-    },
-    'read-only': {
-      when: someFailureHas('cause', 'read-only'),
-      next: runRedisCli('INFO replication'),
-      title: 'The shared Redis is a read-only replica',
-      firstCheck: 'Run `redis-cli INFO replication`: which server is the primary now, and do the nodes write to that one?',
-    },
-    'cannot-save': {
-      when: someFailureHas('cause', 'cannot-save'),
-      next: runRedisCli('INFO persistence'),
-      title: 'The shared Redis refuses writes because it cannot save to disk',
-      firstCheck: 'Run `redis-cli INFO persistence`, and check space and permissions of the folder of its dump file.',
-    },
-    cluster: {
-      when: someFailureHas('cause', 'cluster'),
-      next: runRedisCli('CLUSTER INFO'),
-      title: 'The shared Redis is a Redis Cluster, which AISBF cannot use',
-      firstCheck:
-        'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
-    },
-    'in-part': {
-      when: ({ view, failures }) =>
-        failures.some((testCase) => dataIs(testCase, 'cause', 'unknown')) &&
-        redisFailsIn(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
-      title: 'The shared Redis returns errors',
-      firstCheck: 'Look for the quoted error in the log of Redis, or of the proxy in front of it.',
-    },
-  },
-} as const satisfies FindingDefinition;
-
-export const cacheLacksReplicas = {
-  id: 'cache-lacks-replicas',
-  title: 'The shared Redis has too few replicas and refuses writes',
-  severity: 'error',
-  layer: 'cache',
-  symptom: null,
-  fix: 'infrastructure',
-  firstCheck: 'Run `redis-cli INFO replication`: which replica is missing, or lags more than min-replicas-max-lag?',
-  outranks: ['cache-refuses-writes'],
-  detect: {
-    component: 'redis',
-    codes: ['writes-refused'],
-    where: (testCase) => text(testCase, 'words')?.includes('NOREPLICAS') === true,
-    explains: effectsOfRefusedWrites,
-    facts: ({ failures }) => [fact`Redis said: ${listed(failures, 'words')}`],
-    next: runRedisCli('INFO replication'),
-  },
-} as const satisfies FindingDefinition;
-
-export const cacheLosesKeys = {
-  id: 'cache-loses-keys',
-  title: 'The shared Redis loses keys before they expire',
-  severity: 'error',
-  layer: 'cache',
-  symptom: null,
-  fix: 'infrastructure',
-  firstCheck: 'Find who deletes them: run `redis-cli MONITOR` for some seconds, and look for DEL, UNLINK and FLUSHDB.',
-  detect: {
-    component: 'redis',
-    codes: ['keys-vanish'],
-    explains({ view, failures, cases }) {
-      const hasRestarted = failures.some((testCase) => dataIs(testCase, 'cause', 'restarted'));
-      return [
-        ...cases.filter(isCacheMiss),
-        ...untestedCache(view),
-        ...(hasRestarted ? casesOf(view, 'redis-health').filter(failsWith('connection-lost')) : []),
-      ];
-    },
-    facts: ({ failures }) => [
-      fact`${quantity(failures, 'gone', 'key')} vanished within ${inSeconds(failures, 'forMs', 1)} s, the first ${inSeconds(failures, 'firstAfterMs', 1)} s after it was written`,
-    ],
-    next: runRedisCli('INFO commandstats'),
-  },
-  variants: {
-    emptied: {
-      when: someFailureHas('cause', 'emptied'),
-      next: runRedisCli('CLIENT LIST'),
-      title: 'The shared Redis loses keys while a client sends FLUSHDB or FLUSHALL',
-      likely: [
-        {
-          cause: 'that client flushes the database of the nodes',
-          check: '`CLIENT LIST` shows a flush command with the database number of redis.url',
-        },
-        {
-          cause: 'it flushes another database, and something else deletes the keys',
-          check: '`MONITOR` shows DEL or UNLINK for these keys',
-        },
-      ],
-      firstCheck: 'Run `redis-cli CLIENT LIST`: it names the address, database number and last command of every client.',
-    },
-    evicted: {
-      when: someFailureHas('cause', 'evicted'),
-      next: runRedisCli('INFO memory'),
-      title: 'The shared Redis evicts keys before they expire',
-      firstCheck: 'Run `redis-cli INFO memory`: compare used_memory with maxmemory, and find whose keys fill it.',
-    },
-    restarted: {
-      when: someFailureHas('cause', 'restarted'),
-      next: runRedisCli('INFO server'),
-      title: 'The shared Redis restarts and loses its keys',
-      firstCheck: 'Read the log of Redis: why did it restart, and is persistence on?',
     },
   },
 } as const satisfies FindingDefinition;

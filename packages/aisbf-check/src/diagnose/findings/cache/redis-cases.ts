@@ -1,0 +1,14 @@
+import { failedWith, isOfCheck } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { PatternName } from '../../../model/pattern-name.js';
+import { patternAt } from '../../facts/shown-patterns.js';
+
+export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
+
+export const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');
+
+/** True if the failed probes of Redis follow one of these patterns, such as outages. */
+export function redisFailsIn(view: RunView, ...patterns: readonly PatternName[]): boolean {
+  const pattern = patternAt(view, 'store', 'redis');
+  return pattern !== undefined && patterns.includes(pattern);
+}

@@ -1,0 +1,137 @@
+import type { FindingDefinition } from '../definition.js';
+import { callsToProvider, ENDPOINT_CHECK } from './wording.js';
+
+const LINK_CHECK =
+  'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
+
+const CAUSES_OF_FAILED_CALLS = [
+  { cause: 'The provider has an outage, or rejects the request', check: 'the request fails from other networks too; see its status page' },
+  { cause: "The nodes' outbound proxy or firewall fails these calls", check: 'the request succeeds from a machine in another network' },
+  { cause: 'Its endpoint or type is configured wrongly', check: "compare them with the provider's documentation" },
+] as const;
+
+const WITH_ERROR = { title: callsToProvider('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
+
+export const providerDown = {
+  id: 'provider-down',
+  title: { one: 'Provider {suspect} fails on every node', several: 'Providers {suspects} fail on every node' },
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  likely: CAUSES_OF_FAILED_CALLS,
+  firstCheck: ENDPOINT_CHECK,
+  variants: {
+    'with-error': WITH_ERROR,
+    'named-by-rotations': {
+      title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },
+      firstCheck: {
+        one: 'Probe the endpoint of {suspect} itself from the machine of {node}; until it responds, give its rotations another member.',
+        several: 'Probe the endpoints of {suspects} from the machine of {node}; until they respond, give their rotations another member.',
+      },
+    },
+    'named-by-one-node': {
+      title: {
+        one: 'Provider {suspect} fails, or {node} cannot reach it',
+        several: 'Providers {suspects} fail, or {node} cannot reach them',
+      },
+      firstCheck: {
+        one: 'Probe the endpoint of {suspect} itself from the machine of {node}; until it responds, give its rotations another member.',
+        several: 'Probe the endpoints of {suspects} from the machine of {node}; until they respond, give their rotations another member.',
+      },
+    },
+  },
+  followsQuotedError: true,
+} as const satisfies FindingDefinition;
+
+export const providerDownCovered = {
+  id: 'provider-down-covered',
+  title: callsToProvider('fail; rotations have a healthy member'),
+  severity: 'warning',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  likely: CAUSES_OF_FAILED_CALLS,
+  firstCheck: ENDPOINT_CHECK,
+  variants: {
+    'with-error': WITH_ERROR,
+    'called-directly': { title: callsToProvider('fail, and so does a declared route'), severity: 'error', likely: CAUSES_OF_FAILED_CALLS },
+    'called-directly-with-error': { ...WITH_ERROR, severity: 'error' },
+  },
+  followsQuotedError: true,
+} as const satisfies FindingDefinition;
+
+const CAUSES_OF_SOME_FAILED_CALLS = [
+  { cause: 'The provider is overloaded, or one of its servers fails', check: 'its status page or its own log shows the errors' },
+  { cause: "The nodes' outbound proxy or NAT fails some calls", check: "its log has the errors, and the provider's has none" },
+] as const;
+
+export const providerIntermittent = {
+  id: 'provider-intermittent',
+  title: 'Calls to provider {suspect} fail intermittently',
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  likely: CAUSES_OF_SOME_FAILED_CALLS,
+  firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
+  outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
+  variants: {
+    stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
+    once: { title: 'One call to provider {suspect} failed, and the others completed', severity: 'warning' },
+    link: {
+      title: 'Calls to provider {provider} failed through {node} only',
+      layer: 'node',
+      fix: 'infrastructure',
+      firstCheck: LINK_CHECK,
+    },
+    'once-on-a-link': {
+      title: 'One call from {node} to provider {provider} failed',
+      severity: 'warning',
+      layer: 'node',
+      fix: 'infrastructure',
+      firstCheck: LINK_CHECK,
+    },
+  },
+  followsQuotedError: true,
+} as const satisfies FindingDefinition;
+
+export const providerMalformedResponses = {
+  id: 'provider-malformed-responses',
+  title: callsToProvider('get malformed responses on every node'),
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  likely: [
+    { cause: 'A proxy or web filter responds in its place', check: 'the response is an error page or a login page' },
+    { cause: 'Its endpoint or type is configured wrongly', check: 'the response is a web page, or that of another API' },
+    { cause: 'The provider sends broken responses', check: 'the response is the same from another network' },
+  ],
+  firstCheck: ENDPOINT_CHECK,
+  variants: {
+    empty: {
+      title: {
+        one: 'Provider {suspect} returns empty completions on every node',
+        several: '{suspects} return empty completions on every node',
+      },
+      firstCheck:
+        "Send one request to the provider's endpoint itself and read the raw response. A rotation does not move on from an empty completion.",
+    },
+    streams: {
+      title: 'Streams of provider {suspect} are truncated on every node',
+      firstCheck: "Request a stream from the provider's endpoint itself and read the raw response to its end.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const providerProbeFails = {
+  id: 'provider-probe-fails',
+  title: 'Chats over provider {suspect} fail on {where}',
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: null,
+  firstCheck: "Read a node's log for one such chat. It shows whether the node or {suspect} made the error.",
+  followsQuotedError: true,
+} as const satisfies FindingDefinition;

@@ -1,0 +1,35 @@
+import type { FindingDefinition } from '../definition.js';
+
+export const providerSlow = {
+  id: 'provider-slow',
+  title: 'Provider {suspect} responds too slowly on every node',
+  likely: [
+    { cause: 'The provider or its model is slow', check: 'a request to its endpoint is as slow from another network' },
+    { cause: "The nodes' outbound proxy or DNS delays these calls", check: "it is slow from a node's machine only" },
+  ],
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: "Time one request to the provider's endpoint itself; give its rotations a faster first member.",
+  variants: {
+    'blocks-nodes': {
+      title: {
+        one: 'Provider {suspect} is slow, and nodes stand still while they wait for it',
+        several: 'Nodes stand still while they wait for {suspects}',
+      },
+      firstCheck:
+        'Give the routes over {suspects} a faster member, or let applications stream. A node serves nobody during a plain chat over such a provider.',
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const providerTooExpensive = {
+  id: 'provider-too-expensive',
+  title: 'Provider {suspect} costs more than the routes allow',
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: "Compare the usage in one response with the route's limit; choose a cheaper model.",
+} as const satisfies FindingDefinition;

@@ -1,0 +1,47 @@
+import type { FindingDefinition } from '../definition.js';
+
+export const nodeCannotReachProvider = {
+  id: 'node-cannot-reach-provider',
+  title: 'Provider {provider} fails through {node} only',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  likely: [
+    { cause: '{node} has another endpoint or key for {provider}', check: "its providers.json differs from another node's" },
+    { cause: 'Its outbound network differs', check: 'curl to the endpoint fails from its machine only' },
+  ],
+  firstCheck:
+    "Compare the entry of {provider} in {node}'s providers.json (endpoint, API key) with another node's. Then connect to the endpoint from {node}'s machine: name lookup, route, proxy, firewall.",
+  variants: {
+    slow: {
+      title: 'Provider {provider} responds too slowly through {node} only',
+      firstCheck:
+        "Time the same request to the endpoint of {provider} with curl, from {node}'s machine and from another node's. If only {node} is slow, compare their DNS, proxies and routes.",
+    },
+  },
+  followsQuotedError: true,
+} as const satisfies FindingDefinition;
+
+export const nodeDisabledProvider = {
+  id: 'node-disabled-provider',
+  title: 'Only {node} keeps provider {provider} disabled',
+  severity: 'error',
+  layer: 'node',
+  symptom: 'every-other-request-fails',
+  fix: 'infrastructure',
+  firstCheck:
+    "Compare GET /api/v1/providers/health of {node} with another node's; restart {node} if nothing in MySQL or Redis disables {provider}.",
+  variants: {
+    unconfirmed: {
+      title: '{node} reported {provider} as disabled, and other nodes used it',
+      likely: [
+        {
+          cause: 'only {node} keeps {provider} disabled',
+          check: 'the same chat through {node} is still rejected, and succeeds on another node',
+        },
+        { cause: 'a cooldown of all nodes ended during the run', check: 'the same chat through {node} succeeds now' },
+      ],
+    },
+  },
+} as const satisfies FindingDefinition;

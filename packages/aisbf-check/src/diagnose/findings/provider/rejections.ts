@@ -1,0 +1,105 @@
+import type { FindingDefinition } from '../definition.js';
+import { callsToProvider } from './wording.js';
+
+export const providerRateLimits = {
+  id: 'provider-rate-limits',
+  title: {
+    one: 'Provider {suspect} rate-limits requests on every node',
+    several: 'Providers {suspects} rate-limit requests on every node',
+  },
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  likely: [
+    { cause: 'The account has reached its rate limit at the provider', check: "the provider's usage page shows the rejected requests" },
+    {
+      cause: 'A gateway between the nodes and the provider limits the calls',
+      check: "its log has the rejections, and the provider's has none",
+    },
+  ],
+  firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
+} as const satisfies FindingDefinition;
+
+export const providerRejectsCalls = {
+  id: 'provider-rejects-calls',
+  title: { one: 'The quota or credit at provider {suspect} is used up', several: 'The quota or credit at {suspects} is used up' },
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: 'Look at the plan and billing of the account at {suspect}: waiting or sending less does not help.',
+  variants: {
+    model: {
+      title: { one: 'Provider {suspect} does not have the requested model', several: '{suspects} do not have the requested models' },
+      firstCheck: 'List the models of {suspect}, and name another one in routes and rotations.',
+    },
+    'not-found': {
+      title: callsToProvider('fail with HTTP 404'),
+      fix: null,
+      likely: [
+        { cause: 'The path of the endpoint is wrong', check: 'the list of models below that endpoint is not found either' },
+        { cause: 'The provider does not have the requested model', check: 'its list of models comes, and lacks that model' },
+      ],
+      firstCheck:
+        "Compare the path of the endpoint of {suspect} in {configuration} with the provider's documentation, then list its models.",
+    },
+    key: {
+      title: {
+        one: 'Provider {suspect} rejects the API key of every node',
+        several: 'Providers {suspects} reject the API keys of every node',
+      },
+      fix: 'credentials',
+      firstCheck: {
+        one: "Check at {suspect} whether the key in the nodes' providers.json is valid. If it is not, replace it on every node.",
+        several: "Look at the keys of {suspects} in the nodes' providers.json: did the last deployment write empty or outdated secrets?",
+      },
+    },
+    'stored-key': {
+      title: {
+        one: 'Provider {suspect} rejects the API key that its user stored',
+        several: "Users' own providers all reject their stored API keys",
+      },
+      fix: 'credentials',
+      firstCheck: {
+        one: 'Let the owner of {suspect} enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
+        several:
+          'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key spoil all of them?',
+      },
+    },
+    forbidden: {
+      title: callsToProvider('are denied with {error}'),
+      likely: [
+        { cause: 'The key or the account lacks a permission', check: 'the same request is denied from any machine' },
+        { cause: "The provider blocks the nodes' region or address", check: 'it succeeds with the same key from another network' },
+        { cause: 'An outbound proxy denies the call', check: "the response is the proxy's page, and its log has the request" },
+      ],
+      firstCheck:
+        "From a node's machine, send one request to {suspect}, and read whether the response is about a permission or the region.",
+    },
+  },
+} as const satisfies FindingDefinition;
+
+export const providerUnavailable = {
+  id: 'provider-unavailable',
+  title: 'Every node refuses to call provider {suspect}',
+  severity: 'error',
+  layer: 'provider',
+  symptom: null,
+  fix: 'route-policy',
+  firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
+  variants: {
+    hand: {
+      title: 'Provider {suspect} is switched off by hand on every node',
+      firstCheck: 'Switch {suspect} on again in the dashboard, or take it out of the routes and rotations that name it.',
+    },
+    'usage-limit': {
+      title: 'Provider {suspect} has reached its usage limit',
+      firstCheck: 'Raise the quota of the account at {suspect}, or give its routes another provider until the limit is reset.',
+    },
+    cooldown: {
+      title: 'Provider {suspect} is in cooldown on every node',
+      firstCheck: "Search the nodes' logs for the last errors of {suspect}: calls of applications failed before this run.",
+    },
+  },
+} as const satisfies FindingDefinition;
