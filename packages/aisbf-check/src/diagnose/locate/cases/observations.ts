@@ -139,6 +139,9 @@ export function observationsOf(
   const hasFailureOnUnknownNode = cases.some((testCase) => isFailure(testCase) && hasUnknownNode(testCase));
   const paths = { storesOf, named: namedProviders(cases) };
   return cases.flatMap((cell) =>
-    toObservations(cell, hasFailureOnUnknownNode && hasUnknownNode(cell) ? ['node'] : [], paths).map((observation) => ({ cell, observation })),
+    toObservations(cell, hasFailureOnUnknownNode && hasUnknownNode(cell) ? ['node'] : [], paths).map((observation) => ({
+      cell,
+      observation,
+    })),
   );
 }

@@ -128,7 +128,9 @@ export class RedisProbe {
     if (isTls ? classifyStoreError(thrown) !== 'store-timeout' : !hungUp(thrown)) return undefined;
     this.#hasTlsMismatch ??= isTls ? speaksPlainRedis(to, storeTimeoutMs) : speaksTls(to, storeTimeoutMs);
     if (!(await this.#hasTlsMismatch)) return undefined;
-    return isTls ? new TlsMismatch('the server does not use TLS at this port', thrown) : new TlsMismatch('the server takes this account over TLS only', thrown);
+    return isTls
+      ? new TlsMismatch('the server does not use TLS at this port', thrown)
+      : new TlsMismatch('the server takes this account over TLS only', thrown);
   }
 
   /** A `rediss://` URL without TLS settings trusts the system's certificate authorities. */
