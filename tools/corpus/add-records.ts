@@ -9,16 +9,17 @@ export interface Addition {
   readonly packs: readonly Pack[];
   /** The folder with the new records. */
   readonly from: string;
-  /** The name of the pack that takes them; it may be a new one. */
+  /** The name of the pack (a compressed file of records) to add them to. It may be a new one. */
   readonly pack: string;
 }
 
-/** Adds records with what is said of them today; one of the same name in that pack is replaced. */
+/** Adds run records to the regression corpus, with their current diagnosis as the expectation. It replaces records of the same name in that pack. */
 export async function addRecords({ corpus, packs, from, pack }: Addition): Promise<ReadonlyMap<string, Expectation>> {
   const added = recordsIn(from, readWanted(corpus, pack));
   const old = packs.find(({ name }) => name === pack);
-  const twice = added.find(({ name }) => packs.some((other) => other !== old && other.records.has(name)));
-  if (twice !== undefined) throw new Error(`Failed to add ${twice.name}: another pack has a record of that name. Please rename it.`);
+  const duplicate = added.find(({ name }) => packs.some((other) => other !== old && other.records.has(name)));
+  if (duplicate !== undefined)
+    throw new Error(`Failed to add ${duplicate.name}: another pack has a record of that name. Please rename it.`);
   const judged = await judgeAll(added);
   writePack(corpus, {
     name: pack,

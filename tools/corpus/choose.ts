@@ -2,17 +2,20 @@ import { createHash } from 'node:crypto';
 import type { Pack } from './store.js';
 import type { StoredRecord } from './stored.js';
 
-/** One record in five, always the same ones: by their names, so that a new record changes nothing for the others. */
-const isOfFifth = (name: string): boolean => createHash('sha256').update(name).digest().readUInt32BE() % 5 === 0;
+/** Selects 1 record in 5 by the hash of its name, so that adding a record does not change the sample for the others. */
+const isInSample = (name: string): boolean => createHash('sha256').update(name).digest().readUInt32BE() % 5 === 0;
 
 export interface Choice {
-  /** Parts of names, or whole names of packs; none: every record. */
+  /** Each is a part of a record's name, or the full name of a pack (a file of records). An empty list selects every record. */
   readonly patterns: readonly string[];
-  /** Of those only one in five. */
+  /** If true, only 1 in 5 of the matching records is selected. */
   readonly fifth: boolean;
 }
 
-/** @throws where nothing is left: that would pass without a test */
+/**
+ * Selects run records from the regression corpus.
+ * @throws if none matches, because an empty selection would pass without testing anything
+ */
 export function chooseRecords(packs: readonly Pack[], { patterns, fifth }: Choice): readonly StoredRecord[] {
   const isWanted = (name: string, pack: string): boolean =>
     patterns.length === 0 || patterns.some((pattern) => name.includes(pattern) || pack === pattern);
@@ -21,7 +24,7 @@ export function chooseRecords(packs: readonly Pack[], { patterns, fifth }: Choic
       const faults = expected.get(name)?.faults;
       if (faults === undefined)
         throw new Error(`Failed to judge ${name}: ${pack}.yaml does not have it. Please take that file from git again.`);
-      return isWanted(name, pack) && (!fifth || isOfFifth(name)) ? [{ name, text, faults, wanted: wantedOf?.(name) }] : [];
+      return isWanted(name, pack) && (!fifth || isInSample(name)) ? [{ name, text, faults, wanted: wantedOf?.(name) }] : [];
     }),
   );
   if (chosen.length > 0) return chosen;

@@ -8,7 +8,7 @@ import { judgeAll } from './judge-all.js';
 import { type Pack, readPacks, writeExpected } from './store.js';
 import type { Expectation } from './stored.js';
 
-/** How many records name what is wrong, and how many accuse somebody innocent. */
+/** Summarizes in how many records the diagnosis names every faulty component, and in how many it suspects a healthy one. */
 function summaryText(records: ReadonlyMap<string, Expectation>): string {
   const all = [...records.values()];
   const faulty = all.filter(({ faults }) => faults.length > 0);
@@ -36,7 +36,7 @@ function showRecord(packs: readonly Pack[], name: string, folder: string): strin
   return file;
 }
 
-/** Expects from now on what is said now of the records that differ so. Packs without one stay as they are. */
+/** Stores the current diagnosis as the expectation for these differences. Packs (files of records) without one are not rewritten. */
 function accept(
   corpus: string,
   packs: readonly Pack[],
@@ -52,16 +52,16 @@ function accept(
 
 const HELP = `Usage: npm run corpus -- [options] [pattern...]
 
-judge and diagnose stored run records, compare the findings with those expected
+diagnose stored run records, and compare the findings with the expected ones
 
   pattern           only records whose names contain it, or those of the pack of
                     that name
 
 Options:
   --fifth           one record in five, always the same ones
-  --accept          expect from now on what is said now, except where it became
+  --accept          store the current findings as expected, unless they became
                     worse
-  --accept-worse    there too
+  --accept-worse    store them even if they became worse
   --show <name>     write one record to a file, for aisbf-check judge
   --add <dir>       add the records that aisbf-check score --records wrote
   --pack <name>     the pack that they are added to
@@ -73,7 +73,7 @@ interface Acceptance {
   readonly worse: boolean;
 }
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 async function compare(corpus: string, packs: readonly Pack[], choice: Choice, accepting: Acceptance): Promise<number> {
   const started = performance.now();
@@ -84,16 +84,18 @@ async function compare(corpus: string, packs: readonly Pack[], choice: Choice, a
   );
   const accepted = differences.filter(({ worse }) => accepting.worse || (accepting.better && worse.length === 0));
   accept(corpus, packs, judged, accepted);
-  for (const difference of differences) say(differenceText(difference));
-  say(summaryText(judged));
+  for (const difference of differences) print(differenceText(difference));
+  print(summaryText(judged));
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
-  say(`${judged.size} records in ${seconds} s, ${differences.length} differ${accepted.length > 0 ? `, ${accepted.length} accepted` : ''}`);
+  print(
+    `${judged.size} records in ${seconds} s, ${differences.length} differ${accepted.length > 0 ? `, ${accepted.length} accepted` : ''}`,
+  );
   if (accepted.length === differences.length) return 0;
-  say('Is that wanted? `npm run corpus -- --accept` expects it from now on.');
+  print('Is that wanted? `npm run corpus -- --accept` expects it from now on.');
   return 1;
 }
 
-/** @returns the exit code: 1 where something differs and is not accepted */
+/** Runs the regression test of the diagnosis on stored run records. Returns exit code 1 if a difference is not accepted. */
 export async function main(args: readonly string[], root: string): Promise<number> {
   const { values, positionals: patterns } = parseArgs({
     args: [...args],
@@ -111,17 +113,17 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   });
   const { corpus, fifth, show, add, pack } = values;
   if (values.help) {
-    say(HELP);
+    print(HELP);
     return 0;
   }
   const packs = readPacks(corpus);
   if (show !== undefined) {
-    say(`npx --no-install aisbf-check judge ${relative(process.cwd(), showRecord(packs, show, join(root, 'reports', 'corpus')))}`);
+    print(`npx --no-install aisbf-check judge ${relative(process.cwd(), showRecord(packs, show, join(root, 'reports', 'corpus')))}`);
     return 0;
   }
   if (add !== undefined) {
     if (pack === undefined) throw new Error('Failed to add records: no pack is named. Please add --pack NAME.');
-    say(summaryText(await addRecords({ corpus, packs, from: add, pack })));
+    print(summaryText(await addRecords({ corpus, packs, from: add, pack })));
     return 0;
   }
   return await compare(corpus, packs, { patterns, fifth }, { better: values.accept, worse: values['accept-worse'] });

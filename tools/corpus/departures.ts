@@ -2,7 +2,7 @@ import type { Finding } from 'aisbf-check';
 import { componentsOf } from '../../packages/lab/src/score/judge-component.js';
 import type { Wanted, WantedFinding } from './wanted.js';
 
-interface Told {
+interface Report {
   readonly exitCode: number;
   readonly findings: readonly Finding[];
   readonly coverage: { readonly notCovered: readonly { readonly area: string }[] };
@@ -10,7 +10,7 @@ interface Told {
 
 const componentOf = ({ culprits, layer }: Finding): string => componentsOf(culprits, layer).join(' and ');
 
-function fieldsOf(finding: Finding, wanted: WantedFinding): readonly string[] {
+function fieldMismatches(finding: Finding, wanted: WantedFinding): readonly string[] {
   const { title, evidence, firstCheck } = finding;
   return [
     ...(['layer', 'fix', 'severity'] as const).flatMap((field) =>
@@ -21,17 +21,23 @@ function fieldsOf(finding: Finding, wanted: WantedFinding): readonly string[] {
   ];
 }
 
-/** Where what was told departs from what an operator expects, field by field. */
-export function departures({ exitCode, findings, coverage }: Told, wanted: Wanted): readonly string[] {
-  const pairs = wanted.findings.map((one) => ({ one, found: findings.find((finding) => one.component.includes(componentOf(finding))) }));
-  const guilty = new Set(wanted.findings.flatMap(({ component }) => component.flatMap((names) => names.split(' and '))));
+/** Compares the report of a run with the hand-written expectation for its record, and returns one line for each mismatch. */
+export function departures({ exitCode, findings, coverage }: Report, wanted: Wanted): readonly string[] {
+  const pairs = wanted.findings.map((expected) => ({
+    expected,
+    found: findings.find((finding) => expected.component.includes(componentOf(finding))),
+  }));
+  const faulty = new Set(wanted.findings.flatMap(({ component }) => component.flatMap((names) => names.split(' and '))));
   const others = findings.filter((finding) => !pairs.some(({ found }) => found === finding));
   const areas = coverage.notCovered.map(({ area }) => area).join('\n');
   return [
     ...(wanted.exit.includes(exitCode) ? [] : [`exit code is not ${wanted.exit.join(' or ')}`]),
-    ...pairs.flatMap(({ one, found }) => (found !== undefined ? fieldsOf(found, one) : one.optional ? [] : `misses ${one.component[0]}`)),
+    ...pairs.flatMap(({ expected, found }) => {
+      if (found !== undefined) return fieldMismatches(found, expected);
+      return expected.optional ? [] : `misses ${expected.component[0]}`;
+    }),
     ...others.flatMap(({ id, culprits, layer }) => {
-      const innocent = componentsOf(culprits, layer).filter((name) => !guilty.has(name));
+      const innocent = componentsOf(culprits, layer).filter((name) => !faulty.has(name));
       return innocent.length === 0 ? `also reports ${id}` : innocent.map((name) => `accuses ${name}`);
     }),
     ...findings.flatMap(({ title }) => wanted.never?.exec(title)?.[0] ?? []).map((words) => `says ${words}`),

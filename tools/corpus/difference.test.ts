@@ -4,7 +4,7 @@ import { differenceOf, differenceText } from './difference.js';
 const before = { faults: [], says: ['exit code 1', 'node-down, node n1'], wrong: ['accuses node n1'], snapshot: [] };
 
 describe('a difference from what is expected', () => {
-  it('is none where the same is said', () => {
+  it('is absent if the diagnosis is unchanged', () => {
     expect(differenceOf('a', before, before)).toBeUndefined();
   });
 
@@ -15,7 +15,7 @@ describe('a difference from what is expected', () => {
     );
   });
 
-  it('is worse where somebody else is accused', () => {
+  it('is worse if another component is suspected', () => {
     expect(differenceOf('a', before, { ...before, wrong: ['accuses node n1', 'accuses node n2'] })?.worse).toEqual(['accuses node n2']);
   });
 

@@ -1,23 +1,24 @@
 import { isEqual } from 'es-toolkit';
 import type { Expectation, Said } from './stored.js';
 
-/** What is said of a record now and was not before, or the other way round. */
+/** The lines by which the current diagnosis of a stored run record differs from the expected one. */
 export interface Difference {
   readonly name: string;
+  /** The summary lines that were removed (`gone`) and added (`come`). */
   readonly gone: readonly string[];
   readonly come: readonly string[];
   /** The same for the lines of the snapshot, which also show changes of wording. */
   readonly snapshotGone: readonly string[];
   readonly snapshotCome: readonly string[];
-  /** What became wrong: an innocent component that is accused now, or one that is not named any more. */
+  /** New errors: a healthy component is now suspected, or a faulty one is no longer named. */
   readonly worse: readonly string[];
-  /** What was wrong and is not any more. */
+  /** The errors that are fixed. */
   readonly better: readonly string[];
 }
 
 const without = (lines: readonly string[], others: readonly string[]): readonly string[] => lines.filter((line) => !others.includes(line));
 
-/** @returns undefined where nothing differs */
+/** Returns undefined if nothing differs. */
 export function differenceOf(name: string, before: Expectation, now: Said): Difference | undefined {
   const difference = {
     name,
@@ -28,13 +29,13 @@ export function differenceOf(name: string, before: Expectation, now: Said): Diff
     worse: without(now.wrong, before.wrong),
     better: without(before.wrong, now.wrong),
   };
-  // Equal lines may come twice, of two findings that differ in what no line shows.
+  // The full lists are compared, because a line occurs twice if 2 findings differ only in fields that it does not show.
   const isSame =
     isEqual([before.says, before.snapshot], [now.says, now.snapshot]) && difference.worse.length === 0 && difference.better.length === 0;
   return isSame ? undefined : difference;
 }
 
-/** As a person reads it: the record, what was said, what is said. */
+/** Formats a difference like a diff, below the name of the record. */
 export function differenceText({ name, gone, come, snapshotGone, snapshotCome, worse, better }: Difference): string {
   return [
     name,

@@ -27,30 +27,30 @@ const finding = (id: string, ...culprits: readonly Suspect[]): Finding => ({
 const down = { id: 'node-down', components: ['node n1'] };
 const full = { id: 'redis-full', components: ['store redis'] };
 
-describe('what is not true of findings', () => {
-  it('is nothing where each component is named, whatever the findings are called', () => {
+describe('the errors of a diagnosis', () => {
+  it('are none if each faulty component is named, whatever the finding ids', () => {
     expect(errorsIn([finding('some-name', node('n1')), finding('another', redis)], [down, full])).toEqual([]);
   });
 
-  it('accepts one finding that names both components', () => {
+  it('are none if one finding names both components', () => {
     expect(errorsIn([finding('nodes-down', node('n1'), node('n2'))], [down, { ...down, components: ['node n2'] }])).toEqual([]);
   });
 
-  it('is a component that is not named, and an innocent one that is', () => {
+  it('include a missed component and a wrongly suspected one', () => {
     expect(errorsIn([finding('node-down', node('n2')), finding('cache-full', redis)], [down, full])).toEqual([
       'misses node-down of node n1',
       'accuses node n2',
     ]);
   });
 
-  it('demands node and provider where their link is broken', () => {
+  it('include a broken link unless both node and provider are named', () => {
     const link = { id: 'node-cannot-reach-provider', components: ['node n1', 'provider alpha'] };
     expect(errorsIn([finding('node-slow', node('n1'))], [link])).toEqual([
       'misses node-cannot-reach-provider of node n1 and provider alpha',
     ]);
   });
 
-  it('is any finding in a healthy cluster, but not that the cluster file declares too little', () => {
+  it('include any finding in a healthy cluster, except coverage-too-small', () => {
     const asking = finding('coverage-too-small', { factor: 'setting', level: 'identities' });
     expect(errorsIn([asking, finding('failures-without-pattern')], [])).toEqual(['reports failures-without-pattern in a healthy cluster']);
   });

@@ -4,12 +4,12 @@ import type { Assessment, Finding, Observation } from 'aisbf-check';
 
 type Outcome = Observation['outcome'];
 
-/** A finding with what the run saw of it. */
+/** A finding with its evidence from the run. */
 interface Subject {
   readonly finding: Finding;
   /** The decisive outcome of each failed test case that the finding explains. */
   readonly outcomes: readonly Outcome[];
-  /** True if one of these test cases also rests on what MySQL holds. */
+  /** True if the evidence of one of these test cases includes an SQL query. */
   readonly hasRows: boolean;
   readonly hasPassingTests: boolean;
 }
@@ -24,7 +24,7 @@ const suspects = ({ culprits }: Finding, factor: string): boolean => culprits.so
 
 const isCorrelation = ({ id }: Finding): boolean => /^(failures-correlate-with-|everything-fails$|unattributed$)/.test(id);
 
-/** Responses do show a fault of the path if they differ between vantage points, or if a firewall sent them in place of the nodes. */
+/** Responses can prove a network fault if they differ between vantage points, or if a firewall sent them in place of the nodes. */
 const isAboutThePath = (finding: Finding): boolean => suspects(finding, 'vantage') || finding.id === 'node-proxy-returns-errors';
 
 /** Each key says what is wrong with a finding for which its function returns true. */

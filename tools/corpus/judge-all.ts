@@ -2,21 +2,21 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Expectation, Said, StoredRecord } from './stored.js';
 
-/** More would only load the program once more each. */
+/** More workers would only add start-up time, because each one loads the program. */
 const MAX_WORKERS = 4;
-/** Where run.mjs puts it, beside this module. */
+/** run.mjs bundles the worker next to this module. */
 const SCRIPT = new URL('worker.js', import.meta.url);
 
-/** Judges records on all cores. @returns by name, in the order of `records` */
+/** Diagnoses stored run records in worker threads. Returns the results by name, in the order of `records`. */
 export async function judgeAll(records: readonly StoredRecord[]): Promise<ReadonlyMap<string, Expectation>> {
-  const left = records.entries();
+  const remaining = records.entries();
   const judged: (readonly [string, Expectation])[] = [];
 
   async function work(): Promise<void> {
     const worker = new Worker(SCRIPT);
     try {
-      // Several take from the same iterator: each record goes to one of them.
-      for (const [at, record] of left) judged[at] = [record.name, { faults: record.faults, ...(await judgeIn(worker, record)) }];
+      // All workers share one iterator, so each record goes to exactly one of them.
+      for (const [index, record] of remaining) judged[index] = [record.name, { faults: record.faults, ...(await judgeIn(worker, record)) }];
     } finally {
       await worker.terminate();
     }

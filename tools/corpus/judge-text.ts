@@ -9,15 +9,15 @@ import type { InForce, Said } from './stored.js';
 import { brokenVerdictRules } from './verdict-rules.js';
 import type { Wanted } from './wanted.js';
 
-const inWords = (suspects: readonly Suspect[]): string =>
+const formatSuspects = (suspects: readonly Suspect[]): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
     .toSorted()
     .join(' and ');
 
-/** A finding in one line, which a difference in git shows whole. */
+/** Formats a finding as one line, so that a git diff shows all of it. */
 export function findingLine({ id, severity, layer, fix, culprits, rivals }: Finding): string {
-  const suspects = [inWords(culprits) || 'no suspect', ...rivals.map(inWords).toSorted()].join(' or ');
+  const suspects = [formatSuspects(culprits) || 'no suspect', ...rivals.map(formatSuspects).toSorted()].join(' or ');
   return [id, suspects, severity, `layer ${layer ?? 'unknown'}`, `fix ${fix ?? 'unknown'}`].join(', ');
 }
 
@@ -28,7 +28,7 @@ function failuresIn({ cells }: RunView): string {
   return [...new Set(failing.map(({ cell, verdict }) => `${cell.check} ${verdict.code}`))].toSorted().join(', ');
 }
 
-/** Judges and diagnoses a run record: what is said of it, and what of that is not true. */
+/** Diagnoses a stored run record (NDJSON). Returns the findings, and their errors compared with the injected faults or with `wanted`. */
 export function judgeText(text: string, faults: readonly InForce[], wanted?: Wanted): Said {
   const events = eventsIn(text);
   const assessment = assessOnItsDay(recordOf(events), allChecks);

@@ -11,7 +11,7 @@ const faultShape = z.object({
   id: z.string(),
   expected: z.object({ layer: z.string().nullable(), culprits: z.array(z.object({ factor: z.string(), level: z.string() })) }),
 });
-/** As `aisbf-check score --records` writes it; a list where several faults were in force. */
+/** This is the format that `aisbf-check score --records` writes. It is a list if several faults were injected. */
 const expectedShape = z.union([z.array(faultShape), faultShape.transform((fault) => [fault])]);
 
 const ENDING = /\.ndjson(\.gz)?$/;
@@ -32,7 +32,7 @@ const faultsIn = (id: string, { findings }: Wanted): readonly InForce[] =>
 
 const startShape = z.looseObject({ type: z.literal('run-started'), cluster: z.looseObject({ file: z.string().optional() }) });
 
-/** A record names the cluster file that it was made with, which is nobody else's business and changes nothing that is said. */
+/** Removes the path of the cluster file from a record. It is private to this machine, and does not affect the diagnosis. */
 function withoutFile(line: string): string {
   if (!line.startsWith('{"type":"run-started"')) return line;
   const { cluster, ...started } = startShape.parse(JSON.parse(line));
@@ -48,7 +48,7 @@ function readText(path: string): string {
   throw new Error(`Failed to add ${path}: it holds a path of this machine, below ${found}. Please leave this record out.`);
 }
 
-/** The records of a folder that `aisbf-check score --records` wrote, or tests with AISBF_CHECK_RECORDS. */
+/** Reads new run records for the regression corpus from a folder. `aisbf-check score --records` writes them, as do tests with AISBF_CHECK_RECORDS. */
 export function recordsIn(folder: string, wantedOf: (record: string) => Wanted | undefined): readonly StoredRecord[] {
   const files = readdirSync(folder);
   const records = files.filter((file) => ENDING.test(file));

@@ -1,27 +1,27 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 
-/** Stands before each record of a pack. Readers of records skip such lines. */
+/** This prefix and a name precede each record in a pack. Record parsers skip lines that begin with `#`. */
 const TITLE = '#= ';
 
-/** Records packed together: half the size of each alone, since they have much in common. */
+/** Compresses run records into one file, a "pack". They have much in common, so this takes half the space of separate files. */
 export function pack(records: ReadonlyMap<string, string>): Buffer {
   const text = [...records]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, record]) => `${TITLE}${name}\n${record.trimEnd()}\n`)
     .join('');
-  const whole = Buffer.from(text);
-  return brotliCompressSync(whole, {
+  const bytes = Buffer.from(text);
+  return brotliCompressSync(bytes, {
     params: {
-      // The two above it take twenty times as long for a tenth of the size.
+      // Levels 10 and 11 take 20 times as long and save a tenth of the size.
       [constants.BROTLI_PARAM_QUALITY]: 9,
-      // So far back it looks for what it has seen: some twenty records.
+      // The largest window spans about 20 records.
       [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS,
-      [constants.BROTLI_PARAM_SIZE_HINT]: whole.length,
+      [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
     },
   });
 }
 
-/** The records of a pack by name. */
+/** Returns the records of a pack by name. */
 export function unpack(packed: Buffer): ReadonlyMap<string, string> {
   const parts = `\n${brotliDecompressSync(packed).toString()}`.split(`\n${TITLE}`).slice(1);
   return new Map(
@@ -32,6 +32,6 @@ export function unpack(packed: Buffer): ReadonlyMap<string, string> {
   );
 }
 
-/** The events of one record, without its remarks. */
+/** Parses the events of one record, and skips its comment lines. */
 export const eventsIn = (text: string): readonly unknown[] =>
   text.split('\n').flatMap((line): readonly unknown[] => (line === '' || line.startsWith('#') ? [] : [JSON.parse(line)]));

@@ -6,7 +6,10 @@ import { pack, unpack } from './pack.js';
 import type { Expectation, InForce } from './stored.js';
 import { readWanted, type Wanted } from './wanted.js';
 
-/** Some records in one file, so that adding to others does not write it anew, and a page beside it that says what is expected of each. */
+/**
+ * One file of run records in the regression corpus, with the expected diagnosis of each from the YAML file beside it.
+ * The corpus has several packs, so that adding a record rewrites only one of them.
+ */
 export interface Pack {
   readonly name: string;
   readonly records: ReadonlyMap<string, string>;
@@ -27,12 +30,12 @@ const HEADER = `# What is true of each record, and what aisbf-check says of it. 
 const lines = z.array(z.string()).default([]);
 const fileShape = z.record(z.string(), z.strictObject({ faults: lines, fails: z.string().optional(), says: lines, wrong: lines }));
 
-function inForceOf(line: string): InForce {
+function parseFault(line: string): InForce {
   const [id = '', ...components] = line.split(', ');
   return { id, components };
 }
 
-/** Reads the lines of each record's snapshot. A missing file gives none, so that `--accept` can write it again. */
+/** Reads the lines of each record's snapshot. A missing file counts as empty, so that `--accept` can create it. */
 function readSnapshots(path: string): ReadonlyMap<string, readonly string[]> {
   const sections = existsSync(path) ? `\n${readFileSync(path, 'utf8')}`.split(`\n${RECORD_MARK}`).slice(1) : [];
   return new Map(
@@ -51,7 +54,7 @@ export function readExpected(folder: string, packName: string): ReadonlyMap<stri
   return new Map(
     Object.entries(file.data).map(([name, { faults, ...said }]) => [
       name,
-      { faults: faults.map(inForceOf), ...said, snapshot: snapshots.get(name) ?? [] },
+      { faults: faults.map(parseFault), ...said, snapshot: snapshots.get(name) ?? [] },
     ]),
   );
 }

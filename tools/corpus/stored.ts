@@ -1,35 +1,35 @@
 import type { Wanted } from './wanted.js';
 
-/** A fault that was in force during a recorded run, and the components that it breaks: `node aisbf-2`, `store redis`. */
+/** A fault that was injected during a recorded run, and the components that it breaks: `node aisbf-2`, `store redis`. */
 export interface InForce {
   readonly id: string;
   readonly components: readonly string[];
 }
 
-/** A run record with what is true of its cluster. */
+/** A run record of the regression corpus, with the ground truth about its cluster. */
 export interface StoredRecord {
   readonly name: string;
-  /** As it was written: NDJSON. */
+  /** The record as NDJSON. */
   readonly text: string;
-  /** None: the cluster was healthy. */
+  /** It is empty if the cluster was healthy. */
   readonly faults: readonly InForce[];
-  /** Where it is given, findings are held against this instead of the faults. */
+  /** A hand-written expectation. If it is set, the findings are compared with it instead of with the faults. */
   readonly wanted?: Wanted | undefined;
 }
 
-/** What aisbf-check says of a record, one line each, so that a difference is read in review. */
+/** The diagnosis of a record as lines of text, so that a change is easy to review in a diff. */
 export interface Said {
   /** The exit code, and a line for each finding. */
   readonly says: readonly string[];
-  /** Where that is not true: a component that is not named, or an innocent one that is. */
+  /** The errors of the diagnosis, such as a faulty component that is not named, or a healthy one that is. */
   readonly wrong: readonly string[];
-  /** Where one fault was in force: `CHECK CODE` of the failing test cases, with commas. Never compared: `reproduce` ranks faults by it. */
+  /** The comma-separated `CHECK CODE` of the failing test cases, for records with one fault. It is never compared: `reproduce` ranks faults by it. */
   readonly fails?: string | undefined;
-  /** The lines of its whole findings: every text, and the test cases that each explains. */
+  /** The findings in full: every text, and the test cases that each explains. */
   readonly snapshot: readonly string[];
 }
 
-/** What is stored beside a record. */
+/** The expected diagnosis that is stored beside a record. */
 export interface Expectation extends Said {
   readonly faults: readonly InForce[];
 }

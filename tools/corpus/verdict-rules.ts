@@ -5,7 +5,7 @@ import type { Assessment, JudgedCase, Observation, Route, RunView } from 'aisbf-
 /** Failures that a healthy cluster gives on purpose: a write in a read-only transaction, and the reload of released nodes. */
 const EXPECTED_FAILURE = /READ_ONLY_TRANSACTION|reload-config/;
 
-/** Reasons for a missing result that pass with time. */
+/** These reasons for a missing result may go away with time. */
 const TRANSIENT = ['busy', 'interrupted', 'used-before', 'others-used-the-token', 'not-at-once', 'own-clock-set', 'intermittent'];
 const TRANSIENT_CODES = ['in-cooldown', 'observer-failed'];
 
@@ -99,7 +99,7 @@ function futileAdvice({ view, document }: Assessment): readonly string[] {
     .map(({ check }) => `advises to run ${check} again, although time changes nothing`);
 }
 
-/** Returns one line for each way in which the verdict of a run is not true. */
+/** Returns one line for each rule that the verdict of a run violates. */
 export const brokenVerdictRules = (assessment: Assessment): readonly string[] => [
   ...untestedRoutes(assessment),
   ...hiddenFailures(assessment),

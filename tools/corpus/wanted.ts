@@ -24,11 +24,11 @@ export const wantedShape = z.strictObject({
   notCovered: pattern.optional(),
 });
 
-/** What an operator expects to be told of a record, written down before it was made. */
+/** The report that an operator expects for a stored run record. It was written by hand before the run was recorded. */
 export type Wanted = z.output<typeof wantedShape>;
 export type WantedFinding = Wanted['findings'][number];
 
-/** Reads `PACK.wanted.yaml`, where a pack has one. `NAME@anything` is another record of the case NAME. */
+/** Reads the expectations for a pack (a file of records) from `PACK.wanted.yaml`, if it exists. A record `NAME@anything` uses the entry NAME. */
 export function readWanted(folder: string, pack: string): (record: string) => Wanted | undefined {
   const path = join(folder, `${pack}.wanted.yaml`);
   const file = z.record(z.string(), wantedShape).safeParse(existsSync(path) ? parse(readFileSync(path, 'utf8')) : {});

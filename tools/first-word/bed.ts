@@ -15,26 +15,26 @@ import { notingSaid } from './said.js';
 export interface BedOptions {
   readonly folder: string;
   readonly nodeKind: 'fake' | 'real';
-  /** Ids; none: the whole catalogue. */
+  /** The ids of the faults. An empty list means all. */
   readonly faults: readonly string[];
   readonly sample: number | undefined;
   readonly seed: number;
   /** Ends each run at its first finding. */
   readonly first: boolean;
-  /** Also records a green run before each readable fault, and before every second another one. */
+  /** Also records a healthy run before each fault that `changes` can detect, and 2 healthy runs before every second of them. */
   readonly changes: boolean;
 }
 
-/** Folders with the green run before each fault, and with the run before that one. */
+/** These subfolders hold the healthy ("green") run before each fault, and the run before that one. */
 export const GREEN = 'green';
 export const UNCHANGED = { idle: 'unchanged-idle', busy: 'unchanged-busy' } as const;
 
 const PAIR_EVERY = 2;
-const OTHER_REQUESTS_A_SECOND = 5;
+const BACKGROUND_REQUESTS_PER_SECOND = 5;
 
 async function recordGreen(lab: Lab, pathIn: (folder: string) => string, nth: number): Promise<void> {
   const isBusy = nth % (2 * PAIR_EVERY) === 0;
-  await using _clients = isBusy ? startOtherClients(lab, OTHER_REQUESTS_A_SECOND) : undefined;
+  await using _clients = isBusy ? startOtherClients(lab, BACKGROUND_REQUESTS_PER_SECOND) : undefined;
   if (nth % PAIR_EVERY === 0) await checkLab(lab, { record: pathIn(isBusy ? UNCHANGED.busy : UNCHANGED.idle), observeMs: 0 });
   await checkLab(lab, { record: pathIn(GREEN), observeMs: 0 });
 }
@@ -48,16 +48,19 @@ async function recordCase(lab: Lab, fault: FaultCase, { folder, first, changes }
 
 const fileOf = ({ id, place }: FaultCase): string => `${id}${place === '' ? '' : `@${place.replaceAll('/', '+')}`}.ndjson`;
 
-/** Records a run with each fault at a drawn target of a lab of three. Skips what the folder has. @returns how many could not be recorded */
+/**
+ * Records the input of the time-to-first-finding benchmark: one run for each fault, injected at a random target of a 3-node lab.
+ * It skips records that the folder already has, and returns the number of faults that could not be recorded.
+ */
 export async function recordBed(options: BedOptions): Promise<number> {
   const { folder, nodeKind, faults, sample, seed } = options;
   const lab = { engine: 'native', nodeKind, repair: false } as const;
   const plan = { ...lab, faults, seed, jobs: 1, oneTarget: true, drawnSizes: false, healthy: 0, otherClients: 0, draws: 0 };
-  const left = faultCases(sample === undefined ? plan : { ...plan, sample });
+  const cases = faultCases(sample === undefined ? plan : { ...plan, sample });
   let failures = 0;
   // One lab at a time: its balancer and proxies run in this process, and a second lab would slow them.
   await using standing = new StandingLab({ ...lab, nodes: 3 });
-  for (const fault of left) {
+  for (const fault of cases) {
     if (existsSync(join(folder, fileOf(fault)))) continue;
     try {
       await recordCase(await standing.get(), fault, options);

@@ -15,7 +15,7 @@ const MAX_OTHER_LINES = 2;
 
 const stateAt = memoize((path: string) => stateOf(judgeRecord(recordIn(readFileSync(path, 'utf8')), allChecks, contractOf)));
 
-/** What changed from each record of one folder to that of the same name in another. */
+/** Lists the changes from each record in one folder to the record of the same name in another. */
 function pairsOf(before: string, after: string) {
   const files = existsSync(before) ? readdirSync(before).filter((file) => existsSync(join(after, file))) : [];
   return files.map((file) => ({
@@ -26,7 +26,10 @@ function pairsOf(before: string, after: string) {
 
 type Pair = ReturnType<typeof pairsOf>[number];
 
-/** The topic must be right too: the lab restarts a node for most faults, and that line alone names nothing. */
+/**
+ * Grades whether the changes name the injected fault; `behaviour` marks a fault that changes nothing readable.
+ * The topic must match too, because the lab restarts a node for most faults, and that change alone does not identify the fault.
+ */
 function markOf({ name, changes }: Pair, folder: string): 'named' | 'MISSED' | 'behaviour' {
   const { id, expected } = keptShape.parse(JSON.parse(readFileSync(join(folder, `${name}.expected.json`), 'utf8')));
   const topics = Object.entries(READABLE).flatMap(([topic, faults]) => (faults.includes(id) ? topic : []));
@@ -45,7 +48,7 @@ const linesOf = (mark: string, { name, changes }: Pair): readonly string[] => [
   ...changes.map(({ topic, text }) => `    ${topic}: ${text}`),
 ];
 
-/** What `changes` says of each fault of a bed, and of its unchanged labs. */
+/** Reports how well `aisbf-check changes` names each recorded fault, and how often it reports a change in an unchanged lab. */
 export function changesText(folder: string): string {
   const faults = pairsOf(join(folder, GREEN), folder).map((pair) => ({ pair, mark: markOf(pair, folder) }));
   const count = (mark: string): number => faults.filter((one) => one.mark === mark).length;

@@ -26,7 +26,7 @@ function count(text: string): number {
   return Number(text);
 }
 
-function chosen(folder: string | undefined, patterns: readonly string[], root: string): readonly StoredRecord[] {
+function selectRecords(folder: string | undefined, patterns: readonly string[], root: string): readonly StoredRecord[] {
   if (folder === undefined) return chooseRecords(readPacks(join(root, 'fixtures', 'corpus')), { patterns, fifth: false });
   const files = readdirSync(folder);
   const names = files
@@ -36,7 +36,7 @@ function chosen(folder: string | undefined, patterns: readonly string[], root: s
   return names.map((name) => ({ name, text: readFileSync(join(folder, `${name}.ndjson`), 'utf8'), faults: faultsOf(folder, name, files) }));
 }
 
-/** `npm run bench -- first-finding`. @returns 1 if a finding is taken back, or a fault could not be recorded */
+/** Measures how soon runs report their first finding. Returns exit code 1 if an early finding was retracted, or a fault could not be recorded. */
 export async function main(args: readonly string[], root: string): Promise<number> {
   const command = new Command('npm run bench -- first-finding')
     .description('time to the first certain finding and to the end, from run records')
@@ -46,15 +46,15 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     .option('--run', 'first record the faults that the folder lacks, on labs of three nodes (needs a build)')
     .option('--released', 'with --run: released nodes')
     .option('--first', 'with --run: end each run at its first finding', false)
-    .option('--sample <n>', 'with --run: so many drawn faults', count)
-    .option('--seed <n>', 'with --run: draws faults and targets', count, 1)
+    .option('--sample <n>', 'with --run: the number of randomly chosen faults', count)
+    .option('--seed <n>', 'with --run: the seed for choosing faults and targets', count, 1)
     .parse(args, { from: 'user' });
   const { records: folder, run, released, sample, ...options } = command.opts<Options>();
   if (folder === undefined && (run || options.changes)) command.error('Failed to start: no folder is named. Please add --records DIR.');
-  const bed = { ...options, sample, faults: command.args, nodeKind: released ? 'real' : 'fake' } as const;
-  const failures = folder !== undefined && run ? await recordBed({ ...bed, folder }) : 0;
+  const recording = { ...options, sample, faults: command.args, nodeKind: released ? 'real' : 'fake' } as const;
+  const failures = folder !== undefined && run ? await recordBed({ ...recording, folder }) : 0;
   const live = (name: string) => (folder === undefined ? undefined : saidBeside(join(folder, `${name}.ndjson`)));
-  const words = options.changes ? [] : chosen(folder, command.args, root).map((one) => firstWordOf(one, live(one.name)));
-  process.stdout.write(`${folder !== undefined && options.changes ? changesText(folder) : firstWordText(words)}\n`);
-  return failures > 0 || words.some(({ takenBack }) => takenBack.length > 0) ? 1 : 0;
+  const timings = options.changes ? [] : selectRecords(folder, command.args, root).map((record) => firstWordOf(record, live(record.name)));
+  process.stdout.write(`${folder !== undefined && options.changes ? changesText(folder) : firstWordText(timings)}\n`);
+  return failures > 0 || timings.some(({ takenBack }) => takenBack.length > 0) ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 import { sumBy } from 'es-toolkit';
 import type { FirstWord } from './first-word.js';
 
-const SLOWEST = 10;
+const SLOWEST_ROWS = 10;
 
 const quantile = (values: readonly number[], share: number): number =>
   values.toSorted((a, b) => a - b)[Math.ceil(share * values.length) - 1] ?? 0;
@@ -9,17 +9,17 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(9
 const rowOf = ({ name, firstMs, endMs }: Pick<FirstWord, 'name' | 'firstMs' | 'endMs'>): string =>
   `${seconds(firstMs)}${seconds(endMs)}  ${name}`;
 
-/** A row for each fault, the slowest with what they waited for, and the totals. */
+/** Formats the time to the first finding as a table: one row for each fault, the longest wait of the slowest ones, and the totals. */
 export function firstWordText(all: readonly FirstWord[]): string {
   const found = all.filter(({ isFound }) => isFound).toSorted((a, b) => a.firstMs - b.firstMs);
   const [firsts, ends] = [found.map(({ firstMs }) => firstMs), found.map(({ endMs }) => endMs)];
   const loads = all.flatMap(({ load }) => load ?? []);
   const total = (name: string, share: number): string => rowOf({ name, firstMs: quantile(firsts, share), endMs: quantile(ends, share) });
-  const takenBack = all.flatMap(({ name, takenBack: own }) => own.map((one) => `taken back: ${name}: ${one}`));
+  const takenBack = all.flatMap((run) => run.takenBack.map((fingerprint) => `taken back: ${run.name}: ${fingerprint}`));
   return [
     '    first      end',
-    ...found.slice(0, -SLOWEST).map(rowOf),
-    ...found.slice(-SLOWEST).map((one) => `${rowOf(one)}, longest wait: ${one.waitedFor}`),
+    ...found.slice(0, -SLOWEST_ROWS).map(rowOf),
+    ...found.slice(-SLOWEST_ROWS).map((one) => `${rowOf(one)}, longest wait: ${one.waitedFor}`),
     '',
     total(`median of ${found.length} faults, recorded at load ${quantile(loads, 0.5)}`, 0.5),
     total('nine of ten', 0.9),

@@ -8,20 +8,20 @@ import type { StoredRecord } from '../corpus/stored.js';
 import { momentsOf } from './moments.js';
 import type { Said } from './said.js';
 
-/** When a recorded run could say its first finding. */
+/** The time that a recorded run needed to report its first finding. */
 export interface FirstWord {
   readonly name: string;
-  /** The end, if nothing was certain before. */
+  /** It equals `endMs` if no finding was certain before the end. */
   readonly firstMs: number;
   readonly endMs: number;
-  /** The longest probe before it. */
+  /** The longest probe before the first finding. */
   readonly waitedFor: string;
-  /** A fault was in force, and something was found. */
+  /** True if a fault was injected and the run has a finding. */
   readonly isFound: boolean;
-  /** Fingerprints of the findings that were said early, and of those among them that the end does not have. */
+  /** The fingerprints of the findings that were reported early. `takenBack` has those that the final report lacks. */
   readonly early: readonly string[];
   readonly takenBack: readonly string[];
-  /** Where the final findings do not fit the faults. */
+  /** The errors of the final findings, compared with the injected faults. */
   readonly wrong: readonly string[];
   readonly load: number | undefined;
 }
@@ -36,29 +36,32 @@ function longestBefore({ observations }: RunRecord, ms: number): string {
   return longest === undefined ? '' : `${longest.question.key.replace(/\?\S+| #\w+/g, '')} (${(longest.durationMs / 1000).toFixed(1)} s)`;
 }
 
-/** Replays a record through what tells findings early in a run. */
-function replayed(view: RunView): Said {
-  const said: Said = [];
+/** Replays a record through the code that reports findings during a run, and returns when each was reported. */
+function replayEarlyFindings(view: RunView): Said {
+  const reported: Said = [];
   let atMs = 0;
-  const onFinding = (finding: Finding): void => void said.push({ fingerprint: fingerprintOf(finding), atMs });
-  // On a clock that stands no look is left out for its cost.
+  const onFinding = (finding: Finding): void => void reported.push({ fingerprint: fingerprintOf(finding), atMs });
+  // The clock is frozen, so that no interim diagnosis is skipped for taking too much time.
   const reader = new EarlyFindings(allChecks, { now: new Date(view.record.started.at), onFinding }, () => 0);
   for (const moment of view.record.merged === undefined ? momentsOf(view, allChecks) : []) {
     atMs = moment.atMs;
     if (reader.isDue(moment.verdicts, atMs, moment.isIdle, moment.waiting)) reader.read(moment);
   }
-  return said;
+  return reported;
 }
 
-/** @param live what the run itself said; left out: the record is replayed */
+/**
+ * Measures the time to the first finding of one record.
+ * @param live the early findings that the run itself reported; without them the record is replayed
+ */
 export function firstWordOf({ name, text, faults, wanted }: StoredRecord, live?: Said): FirstWord {
   const record = recordIn(text);
   const { view, document } = assessOnItsDay(record, allChecks);
   const endMs = record.ended?.durationMs ?? 0;
-  const said = live ?? replayed(view);
-  const firstMs = said[0]?.atMs ?? endMs;
+  const reported = live ?? replayEarlyFindings(view);
+  const firstMs = reported[0]?.atMs ?? endMs;
   const final = new Set(document.findings.map(fingerprintOf));
-  const early = said.map(({ fingerprint }) => fingerprint);
+  const early = reported.map(({ fingerprint }) => fingerprint);
   return {
     name,
     firstMs,

@@ -13,7 +13,7 @@ import { safeToPauseAfterMs, waitingOf } from '../../packages/aisbf-check/src/pr
 import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
-/** What a run knew in a quiet moment. Valid until the next one is taken. */
+/** The state of a run at a quiet moment: no request was in flight, or only slow ones. It is valid until the next moment is generated. */
 export interface Moment extends Interim {
   readonly atMs: number;
 }
@@ -24,14 +24,14 @@ const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 /** Times are rounded, and a timer may fire a little early. */
 const ROUNDING_MS = 2;
 
-/** Their parts have observations of their own. */
+/** Excludes unsent probes, and compound ones, whose parts are recorded separately. */
 const isSingle = ({ question, outcome }: Observation): boolean =>
   question.kind !== 'bracket' && question.kind !== 'convergence' && outcome.kind !== 'withheld';
 
-/** While nothing arrives, a run looks whether it is due about so often. */
-const EVERY_MS = 500;
+/** While no response arrives, a run checks at about this interval whether an interim diagnosis is due. */
+const POLL_INTERVAL_MS = 500;
 
-/** The quiet moments after so many responses and before the next one. */
+/** Yields the quiet moments between the first `count` responses and the next one. */
 function* quietAfter(
   observations: readonly Observation[],
   count: number,
@@ -39,12 +39,12 @@ function* quietAfter(
 ): Generator<Omit<Moment, 'record' | 'verdicts'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
   if (last === undefined || next === undefined || last.round === 0) return;
-  // When the run went on, so that the time of a look is included.
-  const wentOnMs = Math.min(...later.map(beginOf));
-  if (last.round !== next.round && wentOnMs + ROUNDING_MS >= endOf(last)) return yield { atMs: wentOnMs, isIdle: true };
+  // The time at which the run resumed includes the duration of the interim diagnosis.
+  const resumedMs = Math.min(...later.map(beginOf));
+  if (last.round !== next.round && resumedMs + ROUNDING_MS >= endOf(last)) return yield { atMs: resumedMs, isIdle: true };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
   const slowAtMs = ({ question, atMs }: Observation): number => atMs + safeToPauseAfterMs(question, health);
-  for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += EVERY_MS) {
+  for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += POLL_INTERVAL_MS) {
     const sent = sentBy(atMs);
     const waiting = waitingOf(
       sent.map((one) => [one.question, one.atMs] as const),
@@ -63,9 +63,9 @@ function cutAt({ repeated: _, ended, ...record }: RunRecord, count: number, atMs
   };
 }
 
-/** Gives the responses of a record to its test cases as they arrived, and stops wherever the run could look at itself. */
+/** Replays the responses of a run record in their order of arrival, and yields each moment at which the run could have reported a finding early. */
 export function* momentsOf({ record, ctx: finalContext }: RunView, checks: readonly Check[]): Generator<Moment> {
-  // Shared work is kept by context, and that of the whole record knows the end.
+  // Checks cache shared work by context. A copy keeps the results of the complete run out of the replay.
   const ctx = { ...finalContext };
   const verdicts = new Map<CaseId, TestResult>();
   function* judge(check: Check, testCase: TestCase): Judging<void> {
@@ -97,8 +97,8 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
     if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSent(request));
-    // Repeats follow. The run does not look at itself during them.
+    // Only retries of failed tests follow, and the run makes no interim diagnosis during them.
     if (verdicts.size === record.planned?.cells.length) return;
-    for (const one of quiet) yield { ...one, record: cutAt(record, index + 1, one.atMs), verdicts };
+    for (const moment of quiet) yield { ...moment, record: cutAt(record, index + 1, moment.atMs), verdicts };
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The faults that change a setting, a listing, a member or the steady speed of a component, under the topic that has to name each. The others
- * change only how some requests are treated.
+ * Lists the lab faults that `aisbf-check changes` must detect, under the topic that must report each. They change a setting, a listing,
+ * a member or the steady speed of a component. All other faults only change how some requests are treated.
  */
 export const READABLE: Readonly<Record<string, readonly string[]>> = {
   release: ['node-other-version'],

@@ -5,25 +5,25 @@ import { z } from 'zod';
 
 const saidShape = z.array(z.object({ fingerprint: z.string(), atMs: z.number() }));
 
-/** The findings that a run said before its end, and when. */
+/** The findings that a run reported before it ended, each with its time. */
 export type Said = z.infer<typeof saidShape>;
 
 const fileBeside = (record: string): string => record.replace(/\.ndjson$/, '.said.json');
 
-/** Options for a run that note beside its record what it says early. */
+/** Returns run options that write the early findings to a file beside the run record. */
 export function notingSaid(record: string): Pick<RunChecksOptions, 'record' | 'onEvent' | 'onFinding'> {
-  const said: Said = [];
+  const reported: Said = [];
   let startedMs = 0;
   return {
     record,
     onEvent({ type }) {
       if (type === 'run-started') startedMs = performance.now();
-      if (type === 'run-ended') writeFileSync(fileBeside(record), JSON.stringify(said));
+      if (type === 'run-ended') writeFileSync(fileBeside(record), JSON.stringify(reported));
     },
-    onFinding: (finding) => void said.push({ fingerprint: fingerprintOf(finding), atMs: Math.round(performance.now() - startedMs) }),
+    onFinding: (finding) => void reported.push({ fingerprint: fingerprintOf(finding), atMs: Math.round(performance.now() - startedMs) }),
   };
 }
 
-/** Undefined: the record was made by another command. */
+/** Reads the early findings of a run record. Returns undefined if another command made the record. */
 export const saidBeside = (record: string): Said | undefined =>
   existsSync(fileBeside(record)) ? saidShape.parse(JSON.parse(readFileSync(fileBeside(record), 'utf8'))) : undefined;

@@ -51,7 +51,7 @@ async function readTried(folder: string, failures: readonly Failure[], judgesAga
   return tried;
 }
 
-/** @returns the exit code: 1 where an aim is missed, 2 where a failure was not tried */
+/** Tests the diagnosis with randomly generated failures. Returns exit code 1 if an accuracy target is missed, and 2 if a failure was not tried. */
 export async function main(args: readonly string[], root: string): Promise<number> {
   const { values, positionals: parts } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
   if (values.help) {

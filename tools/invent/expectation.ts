@@ -1,12 +1,12 @@
 import type { Failure, Pattern } from './failure.js';
 
-/** What must be said of a failure. It follows from the composition alone. */
+/** The diagnosis that is expected for a randomly generated failure. It is derived from the failure's definition alone. */
 export interface Expectation {
-  /** One finding names all of these. */
+  /** One finding must name all of these components. */
   readonly names: readonly string[];
-  /** The far end of a link. It serves everybody else, so it is innocent where a finding names it without the near end. */
+  /** The far end of a broken link. It still serves all other clients, so naming it without the near end is a false positive. */
   readonly farEnd?: string;
-  /** The drawn pattern, then those that are just as true for a client. */
+  /** The injected pattern, followed by those that look the same to a client. */
   readonly patterns: readonly Pattern[];
 }
 
@@ -25,12 +25,12 @@ function componentsOf({ site, node, provider }: Failure): Omit<Expectation, 'pat
   }[site];
 }
 
-function alsoTrue({ site, pattern }: Failure): readonly Pattern[] {
-  // Only at the balancer does a run see every request that counts. No client sees which worker takes its connection.
+function equivalentPatterns({ site, pattern }: Failure): readonly Pattern[] {
+  // A run sees every counted request only at the balancer. No client can see which worker accepts its connection.
   return (pattern === 'every-nth' && site !== 'balancer') || pattern === 'by-worker' ? ['some'] : [];
 }
 
 export const expectationOf = (failure: Failure): Expectation => ({
   ...componentsOf(failure),
-  patterns: [failure.pattern, ...alsoTrue(failure)],
+  patterns: [failure.pattern, ...equivalentPatterns(failure)],
 });

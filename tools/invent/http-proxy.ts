@@ -20,22 +20,22 @@ function fail({ site, effect, status }: Failure, request: IncomingMessage, respo
   request.resume().on('end', () => response.writeHead(status, { 'content-type': type }).end(body));
 }
 
-/** Starts a proxy on loopback that treats each request as the gate says. */
+/** Starts a fault-injecting HTTP proxy on loopback. The gate decides whether each request is forwarded, delayed or failed. */
 export function startHttpProxy(to: Endpoint, gate: Gate): Promise<ListeningServer> {
   const forward = makeForward((response) => response.socket?.resetAndDestroy());
   const known = new WeakSet<object>();
-  let underWay = 0;
+  let inFlight = 0;
   return listenOnLoopback((request, response) => {
     const connection = request.socket;
     const connectMs = known.has(connection) ? 0 : gate.connect();
     known.add(connection);
     const bytes = Number(request.headers['content-length'] ?? 0);
-    const fate = gate.admit(kindsOf(request), { connection, othersUnderWay: underWay, bytes });
-    if (fate === 'fail') return fail(gate.failure, request, response);
-    underWay += 1;
-    const timer = setTimeout(() => forward(request, response, { to }), connectMs + fate);
+    const decision = gate.admit(kindsOf(request), { connection, othersUnderWay: inFlight, bytes });
+    if (decision === 'fail') return fail(gate.failure, request, response);
+    inFlight += 1;
+    const timer = setTimeout(() => forward(request, response, { to }), connectMs + decision);
     response.on('close', () => {
-      underWay -= 1;
+      inFlight -= 1;
       clearTimeout(timer);
     });
   });

@@ -9,18 +9,21 @@ import type { Gate } from './gate.js';
 import { startHttpProxy } from './http-proxy.js';
 import { startStoreProxy } from './store-proxy.js';
 
-/** A proxy in its place. Disposing it takes it out again. */
+/** A fault-injecting proxy in front of a lab component. Disposing it restores the direct connections. */
 export interface Installed extends AsyncDisposable {
-  /** Where a client of the component connects. */
+  /** The port to which clients of the component connect. */
   readonly port: number;
-  /** The variables of the cluster file: a store that fails does so for aisbf-check, too. */
+  /** The environment for the cluster file. It points to the proxy too, so that a failing store also fails for aisbf-check. */
   readonly env: Lab['env'];
 }
 
-const EDIT = 'invented';
+const CLUSTER_EDIT_ID = 'invented';
 
-/** The server at a site, and the wires that lead to it. */
-function placeOf(lab: Lab, { site, node, provider }: Failure): { readonly server: Endpoint; readonly wires: readonly StartedWire[] } {
+/** Returns the server at the failure's site, and the lab's TCP forwarders (wires) that lead to it. */
+function serverAndWiresOf(
+  lab: Lab,
+  { site, node, provider }: Failure,
+): { readonly server: Endpoint; readonly wires: readonly StartedWire[] } {
   const { own, wires } = lab.node(node);
   if (site === 'node') return { server: own, wires: [wires.client, wires.balancer] };
   if (site === 'balancer-node') return { server: own, wires: [wires.balancer] };
@@ -32,21 +35,21 @@ function placeOf(lab: Lab, { site, node, provider }: Failure): { readonly server
   return { server: lab.upstreams.endpoint(provider), wires: nodes.map(({ egress }) => egress.wire(host)) };
 }
 
-/** Leads all traffic of the failure's site through its gate. */
+/** Routes all traffic to the failing component or link through a proxy. The gate decides which requests the proxy fails or delays. */
 export async function install(lab: Lab, gate: Gate): Promise<Installed> {
   const { site } = gate.failure;
-  const { server, wires } = placeOf(lab, gate.failure);
+  const { server, wires } = serverAndWiresOf(lab, gate.failure);
   const protocol = protocolOf(site);
   const { port, close } = await (protocol === 'http' ? startHttpProxy(server, gate) : startStoreProxy(protocol, server, gate));
   for (const wire of wires) wire.retarget({ host: LOOPBACK, port });
   if (site === 'balancer')
-    lab.internals.cluster.put(EDIT, (file) => ({ ...file, entry: { ...file.entry, url: `http://${LOOPBACK}:${port}` } }));
+    lab.internals.cluster.put(CLUSTER_EDIT_ID, (file) => ({ ...file, entry: { ...file.entry, url: `http://${LOOPBACK}:${port}` } }));
   return {
     port: wires[0]?.port ?? port,
     env: site === protocol ? mapValues(lab.env, (value) => value.replace(`:${server.port}/`, `:${port}/`)) : lab.env,
     async [Symbol.asyncDispose]() {
       for (const wire of wires) wire.retarget(server);
-      lab.internals.cluster.drop(EDIT);
+      lab.internals.cluster.drop(CLUSTER_EDIT_ID);
       await close();
     },
   };

@@ -10,7 +10,7 @@ const node: Suspect = { factor: 'node', level: 'a' };
 const mysql: Suspect = { factor: 'store', level: 'mysql' };
 const said = (pattern: Pattern, ...culprits: readonly Suspect[]) => ({ culprits, pattern, layer: null });
 
-it('the far end of a link is innocent where it is named alone', () => {
+it('naming only the far end of a link is a false positive', () => {
   expect(judge([said('some', node, mysql)], 1, link)).toMatchObject({ isPatternRight: true, isPatternExact: false, innocent: [] });
   expect(judge([said('some', mysql)], 1, link)).toMatchObject({
     isComponentRight: false,
@@ -30,7 +30,7 @@ it('a longer draw continues a shorter one, and reaches every pattern', () => {
   expect(new Set(drawFailures(1, 500).map(({ pattern }) => pattern))).toEqual(new Set(Object.keys(SCHEDULES)));
 });
 
-it('the mildest strength of a pattern of chance or time strikes more than 5 % of the requests', () => {
+it('the mildest strength of a pattern of chance or time affects more than 5 % of the requests', () => {
   for (const failure of drawFailures(1, 100).filter(({ pattern }) => /some|nth|outages|pauses|worker/.test(pattern))) {
     const schedule = SCHEDULES[failure.pattern]({ ...failure, strength: 0 });
     const arrivals = Array.from({ length: 1000 }, (_, nth) => ({

@@ -4,25 +4,29 @@ import type { Expectation } from './expectation.js';
 
 export interface Judgement {
   readonly isComponentRight: boolean;
-  /** A finding that names the component states one of the expected patterns. */
+  /** True if a finding that names the component states one of the expected patterns. */
   readonly isPatternRight: boolean;
-  /** It states the drawn one. */
+  /** True if it states exactly the injected pattern. */
   readonly isPatternExact: boolean;
+  /** The healthy components that a finding suspects. */
   readonly innocent: readonly string[];
   readonly isSilentPass: boolean;
 }
 
-type Said = Pick<Finding, 'culprits' | 'layer' | 'pattern'>;
+type GradedFinding = Pick<Finding, 'culprits' | 'layer' | 'pattern'>;
 
-const NOBODY = 'everything *';
+const NO_SPECIFIC_COMPONENT = 'everything *';
 
-const namedBy = ({ culprits, layer }: Said): readonly string[] => componentsOf(culprits, layer).filter((name) => name !== NOBODY);
+const namedBy = ({ culprits, layer }: GradedFinding): readonly string[] =>
+  componentsOf(culprits, layer).filter((name) => name !== NO_SPECIFIC_COMPONENT);
 
-/** Holds what a run said against what it had to say. */
-export function judge(findings: readonly Said[], exitCode: number, { names, farEnd, patterns }: Expectation): Judgement {
-  const isRight = (finding: Said): boolean => names.every((name) => namedBy(finding).includes(name));
+/** Grades the diagnosis of an injected failure against the expected components and failure pattern. */
+export function judge(findings: readonly GradedFinding[], exitCode: number, { names, farEnd, patterns }: Expectation): Judgement {
+  const isRight = (finding: GradedFinding): boolean => names.every((name) => namedBy(finding).includes(name));
   const right = findings.filter(isRight);
-  const innocent = findings.flatMap((one) => namedBy(one).filter((name) => (name === farEnd ? !isRight(one) : !names.includes(name))));
+  const innocent = findings.flatMap((finding) =>
+    namedBy(finding).filter((name) => (name === farEnd ? !isRight(finding) : !names.includes(name))),
+  );
   return {
     isComponentRight: right.length > 0,
     isPatternRight: right.some(({ pattern }) => pattern !== undefined && patterns.includes(pattern)),

@@ -9,11 +9,11 @@ import type { Gate } from './gate.js';
 import { idleLimitMs, sizeLimit } from './schedules.js';
 
 const TIMEOUT_MS = 8000;
-/** Less than the mildest delay. */
+/** This is less than the mildest injected delay. */
 const LATE_MS = 250;
 const MAX_ROUNDS = 200;
-const EVERY_MS = 15;
-const AT_ONCE = 12;
+const ROUND_INTERVAL_MS = 15;
+const CONCURRENT_REQUESTS = 12;
 
 async function sendHttp(_lab: Lab, failure: Failure, port: number): Promise<void> {
   const bytes = failure.pattern === 'by-size' ? sizeLimit(failure) : 0;
@@ -42,13 +42,13 @@ async function sendCommand(_lab: Lab, { which }: Failure, port: number): Promise
 const CLIENTS = { http: sendHttp, mysql: sendStatement, redis: sendCommand };
 
 /**
- * Arms the gate, and proves the failure with a client of its own: a request that succeeded before now fails or comes late.
- * @returns what that client saw
+ * Activates an injected failure, and proves it with an independent client: a request that succeeded before must now fail or be late.
+ * @returns the error or delay that this client saw
  */
 export async function proveInForce(lab: Lab, gate: Gate, port: number): Promise<string> {
   const { failure } = gate;
   const request = (): Promise<void> => CLIENTS[protocolOf(failure.site)](lab, failure, port);
-  const trouble = async (): Promise<string | undefined> => {
+  const observeFailure = async (): Promise<string | undefined> => {
     const since = performance.now();
     const error = await request().then(() => undefined, String);
     const ms = Math.round(performance.now() - since);
@@ -57,11 +57,11 @@ export async function proveInForce(lab: Lab, gate: Gate, port: number): Promise<
   };
   await request();
   gate.arm();
-  const length = failure.pattern === 'by-load' || failure.pattern === 'by-rate' ? AT_ONCE : 1;
+  const length = failure.pattern === 'by-load' || failure.pattern === 'by-rate' ? CONCURRENT_REQUESTS : 1;
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
-    const seen = (await Promise.all(Array.from({ length }, trouble))).find((one) => one !== undefined);
+    const seen = (await Promise.all(Array.from({ length }, observeFailure))).find((one) => one !== undefined);
     if (seen !== undefined && gate.counts.struck > 0) return seen;
-    await sleep(EVERY_MS + (failure.pattern === 'after-idling' ? idleLimitMs(failure) : 0));
+    await sleep(ROUND_INTERVAL_MS + (failure.pattern === 'after-idling' ? idleLimitMs(failure) : 0));
   }
   throw new Error(`Failed to inject ${failure.name}: ${MAX_ROUNDS} requests succeeded in time. Please report this.`);
 }

@@ -7,7 +7,7 @@ import type { Outcome } from './outcome.js';
 
 export type Tried = Outcome & { readonly failure: Failure };
 type Judged = Tried & Judgement;
-type Test = (one: Judged) => boolean;
+type Test = (result: Judged) => boolean;
 
 const MISSES: Readonly<Record<string, Test>> = {
   'component missed': (one) => !one.isComponentRight,
@@ -16,7 +16,7 @@ const MISSES: Readonly<Record<string, Test>> = {
   'silent PASS': (one) => one.isSilentPass,
 };
 
-/** Each with the least and the most that is aimed at, in percent. */
+/** Each figure has a name, a test, and the minimum and maximum of its target range in percent. */
 const FIGURES: readonly (readonly [string, Test, number, number])[] = [
   ['component right', (one) => one.isComponentRight, 90, 100],
   ['pattern right', (one) => one.isPatternRight, 80, 100],
@@ -41,15 +41,17 @@ function missesBy(kind: 'site' | 'pattern', all: readonly Judged[]): string {
 
 const findingText = (finding: Finding): string => `${finding.id} (${suspectsName(finding.culprits)}; ${finding.pattern ?? 'no pattern'})`;
 
-function missText(one: Judged): readonly string[] {
-  const misses = Object.entries(MISSES).flatMap(([name, test]) => (test(one) ? name : []));
-  const { failure, struck, concerned, document } = one;
-  const said = [`exit code ${document.exitCode}`, ...document.findings.map(findingText)].join(', ');
+function missText(result: Judged): readonly string[] {
+  const misses = Object.entries(MISSES).flatMap(([name, test]) => (test(result) ? name : []));
+  const { failure, struck, concerned, document } = result;
+  const diagnosis = [`exit code ${document.exitCode}`, ...document.findings.map(findingText)].join(', ');
   const where = expectationOf(failure).names.join(' and ');
-  return misses.length === 0 ? [] : [`${failure.name} at ${where}, ${struck} of ${concerned} requests: ${misses.join(', ')}\n    ${said}`];
+  return misses.length === 0
+    ? []
+    : [`${failure.name} at ${where}, ${struck} of ${concerned} requests: ${misses.join(', ')}\n    ${diagnosis}`];
 }
 
-/** Every miss, the misses by kind, and the figures. */
+/** Reports how well the diagnosis identified randomly generated failures: every miss, the misses by kind, and the totals. */
 export function reportOf(tried: readonly Tried[]): { readonly text: string; readonly meetsAims: boolean } {
   const all = tried.map((one) => ({ ...one, ...judge(one.document.findings, one.document.exitCode, expectationOf(one.failure)) }));
   const figures = FIGURES.map(([name, test, least, most]) => {

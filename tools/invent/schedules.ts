@@ -2,22 +2,23 @@ import { memoize } from 'es-toolkit';
 import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
 import { type Failure, isOfProvider, type Pattern } from './failure.js';
 
-/** A request that a failure concerns, as its proxy sees it. */
+/** A request in the scope of an injected failure, as the fault-injecting proxy sees it. */
 export interface Arrival {
-  /** Counted from 1. */
+  /** The number of the request, counted from 1. */
   readonly nth: number;
-  /** Since the first request. */
+  /** The time since the first request. */
   readonly atMs: number;
-  /** Since the request before. */
+  /** The time since the previous request. */
   readonly idleMs: number;
   readonly connection: object;
   readonly othersUnderWay: number;
   readonly bytes: number;
 }
 
-/** Whether a request fails, or by how many milliseconds it is delayed. */
+/** Returns true if a request fails, false if it passes, or a delay in milliseconds. */
 export type Schedule = (arrival: Arrival) => boolean | number;
 
+/** Interpolates between the mildest and the worst value by the failure's strength (0 to 1). */
 const between = ({ strength }: Failure, mildest: number, worst: number): number => mildest + strength * (worst - mildest);
 
 export const connectDelayMs = (failure: Failure): number => (failure.pattern === 'slow-to-connect' ? between(failure, 500, 1500) : 0);
@@ -40,15 +41,16 @@ function tokenBucket(failure: Failure): Schedule {
   };
 }
 
-/** How much is left of a spell that begins after half a second and returns every 3 s. */
-const leftOfSpell = (atMs: number, spellMs: number): number => (atMs < 500 ? 0 : Math.max(0, spellMs - ((atMs - 500) % 3000)));
+/** Returns the remaining time of the current outage, or 0. The first outage begins after 0.5 s, and it recurs every 3 s. */
+const remainingOutageMs = (atMs: number, outageMs: number): number => (atMs < 500 ? 0 : Math.max(0, outageMs - ((atMs - 500) % 3000)));
 
-/** About half of what a run sends there. */
+/** Estimates half of the number of requests that a run sends to the failure's site. */
 function halfARun({ site }: Failure): number {
   const whole = isOfProvider(site) ? 9 : site.includes('balancer') ? 45 : 90;
   return site.includes('-') ? whole / 3 : whole;
 }
 
+/** Builds the schedule for each pattern of failure. */
 export const SCHEDULES: Readonly<Record<Pattern, (failure: Failure) => Schedule>> = {
   always: () => () => true,
   'by-kind': () => () => true,
@@ -56,17 +58,17 @@ export const SCHEDULES: Readonly<Record<Pattern, (failure: Failure) => Schedule>
   'by-worker'(failure) {
     const fails = byChance(failure);
     const isBroken = memoize((_connection: object) => fails());
-    return (one) => isBroken(one.connection);
+    return ({ connection }) => isBroken(connection);
   },
-  'every-nth': (failure) => (one) => one.nth % Math.round(between(failure, 6, 2)) === 0,
-  outages: (failure) => (one) => leftOfSpell(one.atMs, between(failure, 800, 1600)) > 0,
-  stopped: (failure) => (one) => one.nth > halfARun(failure) * between(failure, 1, 0.4),
-  'by-size': (failure) => (one) => one.bytes > sizeLimit(failure),
-  'by-load': (failure) => (one) => one.othersUnderWay >= Math.round(between(failure, 3, 1)),
+  'every-nth': (failure) => (request) => request.nth % Math.round(between(failure, 6, 2)) === 0,
+  outages: (failure) => (request) => remainingOutageMs(request.atMs, between(failure, 800, 1600)) > 0,
+  stopped: (failure) => (request) => request.nth > halfARun(failure) * between(failure, 1, 0.4),
+  'by-size': (failure) => (request) => request.bytes > sizeLimit(failure),
+  'by-load': (failure) => (request) => request.othersUnderWay >= Math.round(between(failure, 3, 1)),
   'by-rate': tokenBucket,
-  'after-idling': (failure) => (one) => one.idleMs > idleLimitMs(failure),
-  // A provider is slow only beyond what its routes allow.
+  'after-idling': (failure) => (request) => request.idleMs > idleLimitMs(failure),
+  // A provider counts as slow only if it exceeds the latency limit of its routes.
   slow: (failure) => () => (isOfProvider(failure.site) ? between(failure, 4500, 6000) : between(failure, 300, 900)),
   'slow-to-connect': () => () => false,
-  pauses: (failure) => (one) => leftOfSpell(one.atMs, between(failure, 900, 1800)),
+  pauses: (failure) => (request) => remainingOutageMs(request.atMs, between(failure, 900, 1800)),
 };

@@ -5,18 +5,18 @@ import type { LabOptions } from '../../packages/lab/src/lab-options.js';
 import { proveReady } from '../../packages/lab/src/ready.js';
 import { providerOf } from '../../packages/lab/src/spec/spec.js';
 
-/** Every component of the usual lab, with fewer users and routes: a run takes less processor time. */
+/** A local test cluster (a lab) with every usual component but fewer users and routes, so that a run takes less CPU time. */
 export const SMALL_LAB: LabOptions = {
   engine: 'native',
   identities: ['ops', 'admin', 'probe'],
   routes: ['direct-alpha', 'direct-beta', 'direct-gamma', 'support-private'],
 };
 
-/** Nodes connect to Redis again within a second after their wires were moved. */
+/** Waits until all nodes work. They reconnect to Redis within 1 s after a proxy is inserted or removed. */
 export const untilReady = (lab: Lab): Promise<unknown> =>
   retry(() => Promise.all(lab.nodes.map((node) => proveReady(lab, node))), { retries: 40, delay: 300 });
 
-/** A run cannot delete its rows from a MySQL that fails. @returns what deletes all that are added from now on */
+/** Returns SQL that deletes all rows that are added from now on. A run cannot clean up after itself while MySQL fails. */
 export async function cleanUpScript({ mysql, spec }: Lab): Promise<string> {
   const statements = ['api_tokens', 'providers', 'rotations', 'autoselects'].map(async (name) => {
     const table = `${spec.environments.production.schema}.user_${name}`;
@@ -26,7 +26,7 @@ export async function cleanUpScript({ mysql, spec }: Lab): Promise<string> {
   return (await Promise.all(statements)).join('\n');
 }
 
-/** A node forgets the failures of a provider with its next completion, and a cooldown only with a restart. */
+/** Resets each node's failure count for a provider. A successful completion clears the count, but only a restart clears a cooldown. */
 export async function forgetFailures(lab: Lab, provider: string): Promise<void> {
   const model = `${provider}/${providerOf(lab.spec, provider).model}`;
   for (const node of lab.nodes) if ((await chatOn(lab, node, { model })).status !== 200) await node.restart();

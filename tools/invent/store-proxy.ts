@@ -6,9 +6,9 @@ import type { Endpoint } from '../../packages/lab/src/net/endpoint.js';
 import type { Which } from './failure.js';
 import type { Gate } from './gate.js';
 
-/** As much of a store's protocol as it takes to fail one request. */
+/** The minimum of the MySQL or Redis protocol that is needed to fail one request. */
 interface Dialect {
-  /** Undefined: this is no request, but a login or a goodbye. */
+  /** Classifies a packet as a read or a write. Returns undefined for other packets, such as a login or a disconnect. */
   kindsOf(sent: Buffer): readonly Which[] | undefined;
   refuse(sent: Buffer, client: Socket, server: Socket): void;
 }
@@ -29,7 +29,7 @@ const mysql: Dialect = {
 };
 
 const REDIS_COMMAND = /^\*\d+\r\n\$/gm;
-/** Redis itself makes the error, so that it keeps its place among the replies of a pipeline. */
+/** Redis itself produces the error, so that the replies of a pipeline stay in order. */
 const REDIS_ERROR = `EVAL "return redis.error_reply('ERR backend failure')" 0\r\n`;
 
 const redis: Dialect = {
@@ -37,7 +37,7 @@ const redis: Dialect = {
   refuse: (sent, _client, server) => void server.write(REDIS_ERROR.repeat(sent.toString('latin1').match(REDIS_COMMAND)?.length ?? 0)),
 };
 
-function carry(client: Socket, server: Socket, dialect: Dialect, gate: Gate): void {
+function relay(client: Socket, server: Socket, dialect: Dialect, gate: Gate): void {
   let queue: Promise<unknown> = sleep(gate.connect());
   const inOrder = (delayMs: number, step: () => void): void => {
     queue = Promise.all([queue, delayMs > 0 && sleep(delayMs)]).then(step);
@@ -47,22 +47,22 @@ function carry(client: Socket, server: Socket, dialect: Dialect, gate: Gate): vo
   client.on('error', () => undefined).on('close', () => inOrder(0, () => server.end().resume()));
   client.on('data', (sent: Buffer) => {
     const kinds = dialect.kindsOf(sent);
-    const fate = kinds === undefined ? 0 : gate.admit(kinds, { connection: client, othersUnderWay: 0, bytes: sent.length });
-    if (fate !== 'fail') inOrder(fate, () => server.write(sent));
+    const decision = kinds === undefined ? 0 : gate.admit(kinds, { connection: client, othersUnderWay: 0, bytes: sent.length });
+    if (decision !== 'fail') inOrder(decision, () => server.write(sent));
     else if (gate.failure.effect === 'reset') client.resetAndDestroy();
     else if (gate.failure.effect === 'error') inOrder(0, () => dialect.refuse(sent, client, server));
   });
 }
 
-/** Starts a proxy on loopback that treats each statement or command as the gate says. */
+/** Starts a fault-injecting proxy for MySQL or Redis on loopback. The gate decides whether each request is forwarded, delayed or failed. */
 export async function startStoreProxy(store: 'mysql' | 'redis', to: Endpoint, gate: Gate): Promise<{ port: number; close(): void }> {
   const clients = new Set<Socket>();
-  // Stores tell nodes apart by their addresses.
+  // The proxy keeps the client's source address, because MySQL and Redis identify the nodes by it.
   const keepsAddress = await canBind('127.0.1.1');
   const listener = createServer({ noDelay: true }, (client) => {
     clients.add(client.on('close', () => clients.delete(client)));
     const localAddress = (keepsAddress ? client.remoteAddress : undefined) ?? LOOPBACK;
-    carry(client, connect({ ...to, noDelay: true, localAddress }), { mysql, redis }[store], gate);
+    relay(client, connect({ ...to, noDelay: true, localAddress }), { mysql, redis }[store], gate);
   });
   await once(listener.listen(0, LOOPBACK), 'listening');
   return {

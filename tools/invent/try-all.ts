@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Failure } from './failure.js';
 
-/** Tries failures in so many processes, each with a lab of its own, and keeps what came of them in the folder. */
+/** Injects and diagnoses the failures in `jobs` worker processes, each with its own lab. The workers store the outcomes in the folder. */
 export async function tryAll(failures: readonly Failure[], folder: string, jobs: number): Promise<void> {
   const waiting = [...failures];
   const work = async (): Promise<void> => {

@@ -32,7 +32,7 @@ async function tryOnce(labs: StandingLab, failure: Failure, record: string): Pro
   return outcome;
 }
 
-/** Injects a failure, proves it, diagnoses the lab and reverts it. A run that says that this machine was too busy is repeated once. */
+/** Injects a failure into a lab, proves that it is active, diagnoses the lab, and reverts it. It retries once if this machine was too busy. */
 export async function tryFailure(labs: StandingLab, failure: Failure, record: string): Promise<Outcome> {
   const first = await tryOnce(labs, failure, record);
   if (first.busyRuns === 0) return first;

@@ -10,12 +10,12 @@ import { writePack } from '../corpus/store.js';
 const PACK = 'current';
 const NAME = 'healthy-lab';
 
-/** `npm run update -- healthy-record`: stores the run that unit tests replay. @returns 1 if it found anything */
+/** Records the run against a healthy lab that unit tests replay. Returns exit code 1, and stores nothing, if the run has a finding. */
 export async function main(_args: readonly string[], root: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-healthy-'));
   try {
     await using lab = await startLab({ engine: 'native' });
-    // One seed: prompts, and so the keys of probes, stay the same from one recording to the next.
+    // The fixed seed keeps the prompts, and so the keys of the probes, the same from one recording to the next.
     const { document } = await checkLab(lab, { record: join(folder, `${NAME}.ndjson`), seed: 'stored' });
     if (document.findings.length > 0) {
       const titles = document.findings.map(({ title }) => title).join('; ');

@@ -53,7 +53,7 @@ it('a lab of its name, a narrowed run and a replay leave history, page, messages
   expect(stdout).toContain(`\n  tiny replay of ${record}  (1 run`);
   expect(await run('gate', '--baseline', 'last-green')).toMatchObject({
     exitCode: 64,
-    stderr: expect.stringContaining('Failed to find a whole run of tiny that ended with 0'),
+    stderr: expect.stringContaining('Failed to find a whole run of tiny with exit code 0'),
   });
 });
 

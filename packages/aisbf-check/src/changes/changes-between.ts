@@ -9,9 +9,11 @@ const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL',
 
 const keyOf = ({ factor, level }: Suspect): string => `${factor} ${level}`;
 
-/** Always singular, so that one sentence serves any number of nodes. */
+/** Names the components as the subject of a sentence. It is always singular, so that the same verb fits any number of nodes. */
 function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): string {
-  const names = components.map((one) => (one.factor === 'node' ? one.level : (PROPER_NAMES[keyOf(one)] ?? keyOf(one))));
+  const names = components.map((component) =>
+    component.factor === 'node' ? component.level : (PROPER_NAMES[keyOf(component)] ?? keyOf(component)),
+  );
   if (names.length === 1) return listed(names);
   return isEqual(names.toSorted(), nodes.toSorted()) ? 'every node' : `each of ${listed(names)}`;
 }
@@ -21,70 +23,70 @@ const differencesOf = (was: Fact, now: Fact): readonly Difference[] =>
     ? []
     : (allTopics.find(({ id }) => id === now.topic)?.compare(was.values, now.values, now.name ?? '') ?? []);
 
-interface Dated extends Difference, Pick<ClusterChange, 'topic' | 'since' | 'seen'> {
+/** A difference with the period in which it arose: after the run at `since`, and no later than the run at `seen`. */
+interface DatedDifference extends Difference, Pick<ClusterChange, 'topic' | 'since' | 'seen'> {
   readonly component: Suspect;
 }
 
-/** Differences of one fact, each between the last run without it and the next that looked. */
-function dated(was: Fact, between: readonly Fact[], now: Fact): readonly Dated[] {
+/** Finds the differences in one fact, and uses the runs in between to narrow down when each of them arose. */
+function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): readonly DatedDifference[] {
   const differences = differencesOf(was, now);
   if (differences.length === 0) return [];
-  const wordsOf = ({ component, says, item }: Difference): string => JSON.stringify([component, says, item]);
+  const idOf = ({ component, says, item }: Difference): string => JSON.stringify([component, says, item]);
   const runs = between.map((fact) => {
-    const [done, left] = [differencesOf(was, fact), differencesOf(fact, now)];
-    // Measured values are never worded alike twice, and a run with too few of them differs from neither end.
-    return { at: fact.at, done: new Set(done.map(wordsOf)), isAsNow: left.length === 0 };
+    const changesSoFar = new Set(differencesOf(was, fact).map(idOf));
+    // Measured values never give the same text twice, so a run is also compared with the latest state.
+    // A run with too few measurements differs from neither the first nor the latest state.
+    const matchesLatest = differencesOf(fact, now).length === 0;
+    return { at: fact.at, changesSoFar, matchesLatest };
   });
   return differences.map((difference) => {
-    const since = runs.findLast(({ done, isAsNow }) => !isAsNow && !done.has(wordsOf(difference)))?.at ?? was.at;
-    const seen = runs.find(({ at, done }) => at > since && done.size > 0)?.at ?? now.at;
+    const since = runs.findLast((run) => !run.matchesLatest && !run.changesSoFar.has(idOf(difference)))?.at ?? was.at;
+    const seen = runs.find((run) => run.at > since && run.changesSoFar.size > 0)?.at ?? now.at;
     return { component: now.component, ...difference, topic: now.topic, since, seen };
   });
 }
 
-/** Makes one of all differences of one topic and period that have the same key. */
-function merged<T>(
-  all: readonly Dated[],
-  keyIn: (one: Dated) => readonly string[],
-  merge: (first: Dated, group: readonly Dated[]) => T,
+/** Merges the differences that have the same topic, period and text, and the same key from `keyIn`. */
+function mergeDifferences<T>(
+  all: readonly DatedDifference[],
+  keyIn: (difference: DatedDifference) => readonly string[],
+  merge: (first: DatedDifference, group: readonly DatedDifference[]) => T,
 ): readonly T[] {
-  const groups = groupBy(all, (one) => JSON.stringify([one.topic, one.since, one.seen, one.says, ...keyIn(one)]));
+  const groups = groupBy(all, (change) => JSON.stringify([change.topic, change.since, change.seen, change.says, ...keyIn(change)]));
   return Object.values(groups).flatMap((group) => (group[0] === undefined ? [] : [merge(group[0], group)]));
 }
 
-const touchesOf = (group: readonly Dated[]): readonly Suspect[] =>
+const touchesOf = (group: readonly DatedDifference[]): readonly Suspect[] =>
   uniqBy(
     group.flatMap(({ touches = [] }) => touches),
     keyOf,
   );
 
-/** Topics name a route by what it calls, findings by its id in the cluster file. */
-const asDeclared = (touched: Suspect, { routes }: ClusterState): readonly Suspect[] =>
+/** Translates the id of a rotation or provider, as topics use it, into the ids of the declared routes that call it, as findings use them. */
+const toDeclaredRoutes = (touched: Suspect, { routes }: ClusterState): readonly Suspect[] =>
   touched.factor === 'route' ? routes.filter(({ calls }) => calls === touched.level).map(({ id }) => route(id)) : [touched];
 
 /**
- * What is different in a cluster, newest first. What only one of the two runs saw is no change.
+ * Lists what changed in a cluster between 2 runs, newest first. A fact that only one of the runs saw is not a change.
  *
- * @param between runs between the two, in order: they narrow the period of each change
+ * @param between the runs in between, oldest first; they narrow the period of each change
  */
 export function changesBetween(before: ClusterState, after: ClusterState, between: readonly ClusterState[] = []): readonly ClusterChange[] {
   const found = Object.entries(after.facts).flatMap(([key, now]) => {
     const was = before.facts[key];
-    return was === undefined || was.at > now.at
-      ? []
-      : dated(
-          was,
-          between.flatMap(({ facts }) => facts[key] ?? []),
-          now,
-        );
+    if (was === undefined || was.at > now.at) return [];
+    const intermediate = between.flatMap(({ facts }) => facts[key] ?? []);
+    return datedDifferences(was, intermediate, now);
   });
-  // Responses arrive in any order.
+  // Responses arrive in any order, so sorting makes the output stable.
   const sorted = orderBy(
     found,
     ['seen', ({ topic }) => allTopics.findIndex(({ id }) => id === topic), ({ component }) => keyOf(component), 'says'],
     ['desc', 'asc'],
   );
-  const sentences = merged(
+  // The first merge lists all items of one component in one sentence. The second joins the nodes that have the same sentence.
+  const sentences = mergeDifferences(
     sorted,
     ({ component }) => [keyOf(component)],
     (first, group) => ({
@@ -93,18 +95,18 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
       touches: touchesOf(group),
     }),
   );
-  return merged(
+  return mergeDifferences(
     sentences,
     ({ component }) => (component.factor === 'node' ? [] : [keyOf(component)]),
     ({ topic, says, since, seen }, group) => {
       const components = group.map(({ component }) => component);
-      const touches = touchesOf(group).flatMap((one) => asDeclared(one, after));
-      // Names come from nodes: none may begin a line of its own.
+      const touches = touchesOf(group).flatMap((touched) => toDeclaredRoutes(touched, after));
+      // Names come from the nodes, so line breaks are removed: a name must not forge a line of the report.
       return { topic, components, touches, text: `${subjectOf(components, after)} ${says}`.replace(/\s+/g, ' '), since, seen };
     },
   );
 }
 
-/** Whether a change concerns one of these suspects. */
+/** Returns true if a change concerns one of these suspects (components that a finding names as its cause). */
 export const touchesAny = ({ components, touches }: ClusterChange, suspects: readonly Suspect[]): boolean =>
   suspects.some((suspect) => suspect.factor === 'everything' || [...components, ...touches].some((one) => keyOf(one) === keyOf(suspect)));

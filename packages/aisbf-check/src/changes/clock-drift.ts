@@ -1,2 +1,2 @@
-/** Two clocks drift apart between runs, and a response may be late. Start times of a server that differ by less count as equal. */
+/** Start times of a server that differ by less than this count as equal, because clocks drift between runs and a response may be late. */
 export const MAX_DRIFT_SECONDS = 120;

@@ -1,4 +1,4 @@
-/** Where topics find what a run saw. */
+/** Extracts responses from a run record for the readers in `topics/`, which detect changes between runs. */
 
 import type { EndpointId } from '../contracts/contract.js';
 import { httpExchanges } from '../contracts/exchange.js';
@@ -10,7 +10,7 @@ import { oncePer } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { BALANCER, MYSQL, node, REDIS } from './topic.js';
 
-/** The component that a probe is sent to. */
+/** Returns the component that a probe is sent to. */
 export function targetOf(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return MYSQL;
   if (request.kind === 'redis') return REDIS;
@@ -18,12 +18,12 @@ export function targetOf(request: ProbeRequest): Suspect | undefined {
   return request.to.kind === 'node' ? node(request.to.id) : BALANCER;
 }
 
-/** The watch of Redis is ours: it has a result whether Redis responds or not. */
+/** Returns true for this tool's background monitor of Redis. It has a result even if Redis does not respond. */
 export const isWatch = ({ question }: Observation): boolean => question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
 
 export const exchangesOf = oncePer((view: RunView) => httpExchanges(view.record.observations));
 
-/** The probes that were sent, by the component that each is about. */
+/** Groups the probes that were sent by the component that `componentOf` assigns to each. */
 export function probesBy(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();
   for (const probe of view.record.observations) {
@@ -37,7 +37,7 @@ export function probesBy(view: RunView, componentOf: (request: ProbeRequest) => 
   return [...groups.values()];
 }
 
-/** Well-formed responses of the nodes at an endpoint. An error page or a truncated listing is not an empty listing. */
+/** Returns the nodes' valid responses from an endpoint. Error pages and truncated listings are dropped, so that they do not count as empty. */
 export function listingsOf(view: RunView, id: EndpointId): readonly { readonly component: Suspect; readonly json: unknown }[] {
   const { path, schema } = view.ctx.contract.endpoints[id];
   return exchangesOf(view).flatMap(({ request, http }) => {
@@ -50,7 +50,7 @@ export function listingsOf(view: RunView, id: EndpointId): readonly { readonly c
 export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefined =>
   probe?.outcome.kind === 'answered' && probe.outcome.answer.kind === 'sql' ? probe.outcome.answer.rows : undefined;
 
-/** Rows of one of the contract's inventories; undefined if it was not read, or cut at its limit. */
+/** Returns the rows of an inventory query, such as that for users. Returns undefined if it was not run, or if it reached its LIMIT. */
 export function inventoryOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
   const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
   const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));

@@ -5,38 +5,38 @@ import { withoutDigests } from '../model/redacted.js';
 import type { Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** A sighting with its topic and the start of its run. */
+/** The values that a run saw on one component, with their topic (such as `release`) and the start time of the run. */
 export interface Fact extends Sighting {
   readonly topic: string;
   readonly at: string;
 }
 
-/** What is known of a cluster. Plain JSON: a history stores it. */
+/** Everything that is known about a cluster, for detecting changes between runs. It is plain JSON, because the history stores it. */
 export interface ClusterState {
-  /** By topic, component and name. */
+  /** The key consists of topic, component and name. */
   readonly facts: Readonly<Record<string, Fact>>;
   readonly nodes: readonly string[];
   /** Declared routes, each with the id of the rotation, autoselect or provider that it calls. */
   readonly routes: readonly { readonly id: string; readonly calls: string }[];
 }
 
-/** Each run has its own key for digests, so a redacted part says nothing about a change. */
+/** Removes the digests of redacted secrets. Each run hashes with its own key, so they would always look like a change. */
 export function comparable({ component, name, values }: Sighting): Sighting {
   const renamed = mapKeys(values, (_, key) => withoutDigests(String(key)));
   return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
 }
 
-/** What a run saw of its cluster. */
+/** Extracts the state of a cluster from the responses of one run. */
 export function stateOf(view: RunView): ClusterState {
   const { cluster, contract } = view.ctx;
   const { at } = view.record.started;
-  // An export has placeholders for names and values, which differ from everything.
+  // An exported record has no addresses. Its names and values are placeholders, which would all look like changes.
   const topics = addressesOf(cluster).length === 0 ? [] : allTopics;
-  const all = (view.vantages ?? [view]).flatMap((place) =>
-    topics.flatMap((topic) => topic.read(place).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
+  const all = (view.vantages ?? [view]).flatMap((vantage) =>
+    topics.flatMap((topic) => topic.read(vantage).map((sighting): Fact => ({ ...comparable(sighting), topic: topic.id, at }))),
   );
   const groups = groupBy(all, ({ topic, component, name = '' }) => JSON.stringify([topic, component.factor, component.level, name]));
-  // What differs within one run (by worker, by place) has no value that could change.
+  // A fact that varies within one run (by worker or vantage point) is dropped, because it has no single value to compare.
   const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) =>
     first !== undefined && others.every(({ values }) => isEqual(values, first.values)) ? [[key, first] as const] : [],
   );
@@ -47,7 +47,7 @@ export function stateOf(view: RunView): ClusterState {
   };
 }
 
-/** What is known after one more run: what it did not see stays, so a node that returns is compared with what it was before it went. */
+/** Adds a run to the known state. Facts that the run did not see are kept, so a node that comes back is compared with its state before the outage. */
 export function updatedState(known: ClusterState | undefined, latest: ClusterState): ClusterState {
   const facts = new Map(
     Object.entries(known?.facts ?? {}).filter(([, { component }]) => component.factor !== 'node' || latest.nodes.includes(component.level)),

@@ -1,12 +1,13 @@
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 
+/** Named values, all as text so that they can be stored and compared. */
 export type Values = Readonly<Record<string, string>>;
 
-/** What a run saw of one component. What it did not look at has no sighting. */
+/** The values that a run saw on one component (a node, store, provider, ...). There is no sighting for anything that the run did not read. */
 export interface Sighting {
   readonly component: Suspect;
-  /** Tells several of one topic and component apart: a provider, a variable. */
+  /** Distinguishes several sightings of one topic and component, such as by the name of a provider or variable. */
   readonly name?: string;
   readonly values: Values;
 }
@@ -15,50 +16,51 @@ export interface Sighting {
 export interface Difference {
   /** A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. */
   readonly says: string;
-  /** Ends the sentence. Differences that differ only in this are one line: `rejects the token of` alice, bob. */
+  /** Ends the sentence. Differences that differ only in this field are merged into one line: `rejects the token of alice, bob`. */
   readonly item?: string;
-  /** Left out: that of the sighting. */
+  /** The default is the component of the sighting. */
   readonly component?: Suspect;
+  /** Other components that the change affects. A finding about one of them shows the change. */
   readonly touches?: readonly Suspect[];
 }
 
-/** One property of a cluster: where a run shows it, and how a difference is worded. */
+/** A property of a cluster that can change between runs, such as its release. A topic reads the property and describes a difference. */
 export interface Topic {
-  /** Stored in histories and documents. */
+  /** The id is stored in histories and JSON reports. */
   readonly id: string;
   read(view: RunView): readonly Sighting[];
-  /** Called only if the values differ. Empty: the difference is no change. */
+  /** It is called only if the values differ. It returns an empty list if the difference does not count as a change. */
   compare(was: Values, now: Values, name: string): readonly Difference[];
 }
 
-const named =
+const componentOfKind =
   (factor: Suspect['factor']) =>
   (level: string): Suspect => ({ factor, level });
 
-export const node = named('node');
-export const provider = named('provider');
-export const identity = named('identity');
-export const route = named('route');
-export const setting = named('setting');
+export const node = componentOfKind('node');
+export const provider = componentOfKind('provider');
+export const identity = componentOfKind('identity');
+export const route = componentOfKind('route');
+export const setting = componentOfKind('setting');
 export const MYSQL: Suspect = { factor: 'store', level: 'mysql' };
 export const REDIS: Suspect = { factor: 'store', level: 'redis' };
 export const BALANCER: Suspect = { factor: 'entry', level: 'balancer' };
 export const EVERYTHING: Suspect = { factor: 'everything', level: '*' };
 
-/** A sighting of one value; none if it is undefined. */
+/** Returns a sighting of one value, or an empty list if the value is undefined. */
 export const single = (component: Suspect, value: string | undefined, name = ''): readonly Sighting[] =>
   value === undefined ? [] : [{ component, name, values: { value } }];
 
-/** Compares what {@link single} made. */
+/** Builds the `compare` function for sightings from {@link single}. */
 export const bySingle =
   (describe: (now: string, was: string, name: string) => Difference | undefined): Topic['compare'] =>
   ({ value: was = '' }, { value: now = '' }, name) =>
     [describe(now, was, name) ?? []].flat();
 
-/** Names without values. */
+/** Represents a set of names as keys with empty values. */
 export const setOf = (names: readonly string[]): Values => Object.fromEntries(names.map((name) => [name, '']));
 
-/** An entry of a complete listing that came (`was` is undefined), went (`now` is), or has another value. */
+/** An entry of a complete listing that was added (`was` is undefined), was removed (`now` is undefined), or changed its value. */
 export interface Entry {
   readonly key: string;
   readonly was: string | undefined;
@@ -73,7 +75,7 @@ export function differingEntries(was: Values, now: Values): readonly Entry[] {
     .filter((entry) => entry.was !== entry.now);
 }
 
-/** Compares what {@link setOf} made: `no longer has rotation quick`. */
+/** Builds the `compare` function for values from {@link setOf}. Its sentences read `no longer has rotation quick`. */
 export const bySet =
   (noun: (name: string) => string, touches: (key: string, name: string) => readonly Suspect[] = () => []): Topic['compare'] =>
   (was, now, name) =>
@@ -83,7 +85,7 @@ export const bySet =
       touches: touches(entry.key, name),
     }));
 
-/** `has read_only ON (was OFF)`, for each field that both runs read. */
+/** Compares each field that both runs read. Its sentences read `has read_only ON (was OFF)`. */
 export const byFields = (was: Values, now: Values): readonly Difference[] =>
   differingEntries(was, now).flatMap((entry) =>
     entry.was === undefined || entry.now === undefined

@@ -6,7 +6,7 @@ import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Mismatch, Undecided } from './expect/mismatch.js';
 
-/** A failed chat of a spec has the codes and data of any failed chat. */
+/** The result codes and data of a spec test. They include those of the built-in chat checks, because a spec's chat can fail in the same ways. */
 export interface SpecResultKind {
   readonly code: SpecKind['code'] | ChatKind['code'] | 'too-slow';
   readonly data: SpecKind['data'] & ChatKind['data'] & { readonly ms: number; readonly max: number };
@@ -14,7 +14,7 @@ export interface SpecResultKind {
 
 export type SpecResult = TestResult<SpecResultKind>;
 
-/** What came of one step on one target. */
+/** The result of sending one step of a spec to one target. */
 export interface CallResult {
   readonly to: Destination;
   readonly result: SpecResult;
@@ -23,7 +23,7 @@ export interface CallResult {
   readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;
 }
 
-/** Adds the place in the spec file that a result is about. */
+/** Adds the position in the spec file that a result refers to. */
 export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, text }: SourceLocation): SpecResult => ({
   ...result,
   data: { ...result.data, file, line, column, sourceLine: text },
@@ -37,7 +37,7 @@ function diffOf({ diff }: Mismatch): SpecResult['data'] {
   return expectedJson.length + receivedJson.length > MAX_DIFF_CHARS ? {} : { expectedJson, receivedJson };
 }
 
-/** Turns a passed result into the one that an evaluation calls for, with the same evidence and data. */
+/** Turns a passed result into a failed or inconclusive one, according to the evaluation. It keeps the evidence and data. */
 export function withEvaluation(
   base: SpecResult,
   evaluation: Mismatch | Undecided,

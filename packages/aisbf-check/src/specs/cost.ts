@@ -14,10 +14,15 @@ import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
 import { isPlain } from './test-run.js';
 
+/*
+ * Estimates how many requests and completions the test of a spec sends, for dry runs and budgets.
+ * A control is a direct chat with one provider, which the runner requires before a rotation, an autoselect or a stream.
+ */
+
 /** A user's route is tried as a global one and as the user's own. */
 const MAX_ROUTE_NAMES = 2;
 
-/** Returns the most direct chats that one node gets before this step. */
+/** Returns the maximum number of controls that one node receives before this step. */
 function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
   const model = action.kind === 'chat' ? ctx.contract.parseModel(action.model) : undefined;
   if (action.kind !== 'chat' || model === undefined || harmKind(model) !== 'direct') return MAX_MEMBERS;
@@ -26,21 +31,24 @@ function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
 
 const comparesNodes = ({ expect }: SpecStep): boolean => expect.some(({ kind }) => kind === 'sameOnAllNodes');
 
-/** The listings and controls of a route are the same for all specs that call it as one identity. Returns undefined if a variable may change the route. */
+/**
+ * Returns a key for the route, because all specs that call it as the same identity share its listings and controls.
+ * Returns undefined if a variable may change the route.
+ */
 function routeName({ identity }: SpecTest, { action, as }: SpecStep): string | undefined {
   if (action.kind !== 'chat' || action.model.includes('{')) return undefined;
   return JSON.stringify([as ?? identity, action.model, action.fields['stream'] === true]);
 }
 
-/** What the nodes behind the targets of a step get before its chat. */
+/** Returns the cost of the listings and controls that the nodes behind a step's targets receive before its chat. */
 function preparationParts(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
   const { ctx } = test;
   const controls = maxControls(test, step);
   const route = routeName(test, step);
-  const partFor = (place: string, nodes: number): CostPart => ({
+  const partFor = (scope: string, nodes: number): CostPart => ({
     requests: nodes * (controls + readsBeforeChat(ctx)),
     completions: nodes * controls,
-    sharedAs: route && `route ${route} on ${place}`,
+    sharedAs: route && `route ${route} on ${scope}`,
   });
   if (comparesNodes(step)) return [partFor('all nodes', probedNodes(ctx.cluster).length)];
   return targets.flatMap((to) => nodesBehind(ctx, to)).map((node) => partFor(`node ${node}`, 1));
@@ -51,12 +59,12 @@ function maxPartsOfStep(test: SpecTest, step: SpecStep, index: number): readonly
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
   const spends = step.effect === 'spends';
-  const partFor = (places: number): Cost => {
-    const sendings = places * maxPolls(step) * (spec.passes?.attempts ?? 1) * (spends ? MAX_ROUTE_NAMES : 1);
-    const logins = accountOf(ctx, step.as ?? identity) === undefined ? 0 : places;
-    return { requests: sendings + logins, completions: spends ? sendings : 0 };
+  const partFor = (targetCount: number): Cost => {
+    const requestCount = targetCount * maxPolls(step) * (spec.passes?.attempts ?? 1) * (spends ? MAX_ROUTE_NAMES : 1);
+    const logins = accountOf(ctx, step.as ?? identity) === undefined ? 0 : targetCount;
+    return { requests: requestCount + logins, completions: spends ? requestCount : 0 };
   };
-  // The tests of a plain spec send the same requests, so they share one comparison.
+  // All tests of a plain spec (one step that is the same on every node) share one comparison.
   const sharedAs = isPlain(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
   return [
     partFor(targets.length),
@@ -65,7 +73,7 @@ function maxPartsOfStep(test: SpecTest, step: SpecStep, index: number): readonly
   ];
 }
 
-/** Returns the most that a test can send. */
+/** Returns the maximum cost of a test. */
 export function maxCostParts(test: SpecTest): readonly CostPart[] {
   const reloadsAndLogins = (reloadAfter(test)?.nodes.length ?? 0) * ((test.spec.passes?.attempts ?? 1) + 1);
   return [...allStepsOf(test.spec).flatMap((step, index) => maxPartsOfStep(test, step, index)), reads(reloadsAndLogins)];
@@ -76,10 +84,10 @@ function usualPartsOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
   const compared = comparesNodes(step) && !isPlain(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
-  const sendings = (targets.length + compared) * (spec.passes?.attempts ?? 1);
-  if (step.effect !== 'spends') return [reads(sendings)];
+  const requestCount = (targets.length + compared) * (spec.passes?.attempts ?? 1);
+  if (step.effect !== 'spends') return [reads(requestCount)];
   const nodes = maxControls(test, step) === MAX_MEMBERS ? targets.flatMap((to) => nodesBehind(ctx, to)) : [];
-  return [chats(sendings), ...nodes.flatMap((node) => usualControls(ctx, node))];
+  return [chats(requestCount), ...nodes.flatMap((node) => usualControls(ctx, node))];
 }
 
 /** Returns what a test sends if every step passes at once. */

@@ -6,7 +6,7 @@ import type { JsonSchema } from '../model/spec.js';
 export interface SchemaViolation {
   /** A JSON pointer into the value, such as `/items/0/id`. It is empty for the value as a whole. */
   readonly path: string;
-  /** Ajv's words, such as `must be string`. */
+  /** Ajv's message, such as `must be string`. */
   readonly message: string;
 }
 

@@ -20,7 +20,7 @@ import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
 
-function describeSilence({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
+function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
   if (outcome.kind !== 'unanswered' || request.kind !== 'http') return 'none';
   if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${outcome.class})`;
   const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, request);
@@ -32,7 +32,7 @@ function describeSilence({ ctx }: StepCall, request: ProbeRequest, { outcome }: 
 function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
   const result = withoutResponse(request, observation.outcome);
   if (result?.code !== 'no-answer') return result;
-  return withEvaluation(result, mismatch('a response', describeSilence(call, request, observation)), 'no-answer');
+  return withEvaluation(result, mismatch('a response', describeMissingResponse(call, request, observation)), 'no-answer');
 }
 
 function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
@@ -49,7 +49,7 @@ function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<
   return candidates === undefined ? {} : { factors: { candidates } };
 }
 
-/** Names the providers that a failed call counted against. */
+/** Lists the providers against which the node counts this call as a failure. */
 function failedProvidersOf(request: HttpRequest, observation: Observation): SpecResult['data'] {
   const { chat } = request;
   const { lost, reading } = exchangeOf(request, observation);
@@ -59,7 +59,7 @@ function failedProvidersOf(request: HttpRequest, observation: Observation): Spec
   return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};
 }
 
-/** Returns the passed result of a response, with the node and the provider that it came from. A failed chat also gives its code. */
+/** Builds a passed base result that names the node and provider of a response. For a failed chat it also returns the failure code. */
 function* describeExchange({ ctx }: StepCall, { request, http }: Responded): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
   const servedNode = http.servedBy?.node;
   const base = pass('', [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
@@ -79,8 +79,8 @@ function missingCapture({ spec, step }: StepCall, response: Response, base: Spec
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
   const { durationMs } = observation;
-  const sent = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
-  const exchange = sent !== undefined && hasResponse(sent) ? sent : undefined;
+  const httpExchange = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
+  const exchange = httpExchange !== undefined && hasResponse(httpExchange) ? httpExchange : undefined;
   const { base, chatCode } =
     exchange === undefined ? { base: pass('', [request.key]), chatCode: undefined } : yield* describeExchange(call, exchange);
   const status = exchange && evaluateStatus(step, exchange);
@@ -91,12 +91,15 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
       evaluateResponse({ ctx, response, durationMs, variables }, assertion) ?? (completion && evaluateCompletion(completion, assertion));
     return evaluation === undefined ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
   });
-  // A wrong answer says more than a late one, and both say more than an expectation that could not be evaluated.
+  // A wrong response is reported before a late one, and both before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
   return failure ?? missingCapture(call, response, base) ?? problems[0] ?? base;
 }
 
-/** Sends a step to one target, and evaluates all of its expectations but `sameOnAllNodes`. */
+/**
+ * Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`.
+ * As a generator, it yields its requests to the runner and is resumed with the responses.
+ */
 export function* judgeCall(call: StepCall): Judging<CallResult> {
   const { spec, step, to } = call;
   const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });

@@ -22,7 +22,7 @@ function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): b
   );
 }
 
-/** Returns the result of a test that must send nothing, or undefined if it may run. */
+/** Returns the result for a spec test that is skipped or lacks a permission (`--allow`). Returns undefined if the test may run. */
 export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
   const missing = uniq(allStepsOf(spec).map(({ effect }) => effect))

@@ -49,7 +49,7 @@ function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecRe
 function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   const results = steps.flatMap((step) => resultOfStep(test, step) ?? []);
   const calls = steps.flatMap((step) => step.calls.map(({ result }) => result));
-  // The first problem decides. A passed test keeps the data of its last chat, which name the provider.
+  // The first problem decides the result. A passed test keeps the data of its last chat, which name the provider.
   const decisive =
     results.find(({ status }) => status !== 'pass') ?? results.findLast(({ factors }) => factors !== undefined) ?? results[0];
   const untested = steps.find(({ step, calls: sent }) => sent.length === 0 && test.spec.steps.includes(step))?.step;
@@ -83,7 +83,7 @@ function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
   return summarize(test, steps);
 }
 
-/** Runs a test. With `passes`, it makes only as many attempts as it takes to know the result. */
+/** Runs one test: a spec for one identity on one target. With `passes: 2 of 3` it stops repeating as soon as the result is certain. */
 export function* runTest(test: SpecTest): Judging<SpecResult> {
   const { needed, attempts } = test.spec.passes ?? { needed: 1, attempts: 1 };
   const passed: SpecResult[] = [];

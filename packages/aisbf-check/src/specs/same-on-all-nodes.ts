@@ -24,7 +24,7 @@ const MAX_LISTED = 3;
 const listNodes = (nodes: readonly string[]): string =>
   nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
 
-/** The value is null if the response has none. */
+/** Applies a JMESPath expression to the response. Returns null if that gives no value. */
 function valueIn({ response }: CallResult, expression: string): Json {
   const projection = response && applyExpression(expression, jsonIn(response));
   return projection !== undefined && 'value' in projection ? projection.value : null;
@@ -36,14 +36,14 @@ interface Subject {
   readonly expression: string;
 }
 
-/** All tests of a spec share this work if they send the same requests. Otherwise it would grow with the square of the nodes. */
+/** Sends the step to every node and groups the values. Tests with the same requests share the result, which avoids quadratic work. */
 const comparisonOf = shared(
   ({ call, expression }: Subject) => JSON.stringify([call.id, call.identity, expression]),
   function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
     const values = yield* together(
       comparedNodes(ctx, call.spec).map(function* (node) {
         const called = yield* judgeCall({ ...callFor({ kind: 'node', id: node }), pauseMs: undefined });
-        // The error of a node is a failure of its own test, and no value to compare with.
+        // A node that returns an error fails its own test, and is excluded from the comparison.
         const hasValue = called.result.status === 'pass' || called.result.code === 'too-slow' || called.result.data.status === 200;
         return hasValue ? [{ node, value: valueIn(called, expression) }] : [];
       }),
@@ -81,7 +81,7 @@ function* judgeAgreement(called: CallResult, call: StepCall, callFor: CallFor): 
   return called.result;
 }
 
-/** Sends a step to one target and evaluates it. For `sameOnAllNodes`, the target must have the value that most nodes have. */
+/** Sends a step of a spec to one target and evaluates it. For `sameOnAllNodes`, the target must return the value that most nodes return. */
 export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
   const call = callFor(to);
   const called = yield* judgeCall(call);

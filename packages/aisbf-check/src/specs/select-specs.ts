@@ -15,7 +15,7 @@ export function selectedSpecs(all: readonly Spec[] | undefined, { specs, tags }:
   return specs === undefined ? tagged : tagged.filter((name) => specs.includes(name));
 }
 
-/** Returns the checks that run the specs and short forms of these names. */
+/** Returns the ids of the checks that run the named specs. A name may also be a short form: an entry of `routes` or `consistency`. */
 export function checksOfSpecs(cluster: Cluster | undefined, names: readonly string[]): readonly string[] {
   const checks = uniq(names.flatMap((name) => (cluster && checksByShortForm(cluster).get(name)) ?? SPECS_CHECK));
   // An empty list would select every check.

@@ -3,6 +3,11 @@ import { oncePer } from '../model/once.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
+/*
+ * A short form is an entry of `routes` or `consistency` in the cluster file. Built-in checks test it, but it is selected and reported
+ * like a spec. This file maps between short forms and those checks.
+ */
+
 const CONSISTENCY_CHECK = 'consistency';
 const CHAT_CHECK = 'route-matrix';
 
@@ -37,7 +42,7 @@ export function specNameOf({ check, route = '', part = '' }: TestCase): string |
   return check === CHAT_CHECK || KEY_OF_CHECK.has(check) ? routeSpecName(route) : undefined;
 }
 
-/** Like {@link specNameOf}, but undefined for a stream that the route does not ask for. The check `streaming` tries those as well. */
+/** Works like {@link specNameOf}, but returns undefined for a stream that the route does not declare. The check `streaming` tests those as well. */
 export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string | undefined {
   const name = specNameOf(testCase);
   const isDeclared =
@@ -50,7 +55,7 @@ export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string
 
 /**
  * Returns the key of the short form that a failed test case is about, if it is about one.
- * @param unmet the key that the result of a chat names
+ * @param unmet the key of the unmet expectation, from the result of a chat
  */
 export function failedKeyOf({ check }: TestCase, unmet: unknown): string | undefined {
   if (check === CONSISTENCY_CHECK) return 'expect';

@@ -4,7 +4,7 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';
 import type { Variables } from './variables.js';
 
-/** A spec for one identity on one target. */
+/** One test: a spec for one identity on one target (a node or the balancer). */
 export interface SpecTest {
   readonly ctx: CheckContext;
   readonly spec: Spec;
@@ -13,7 +13,7 @@ export interface SpecTest {
   readonly origin: Destination;
 }
 
-/** One sending of a step: to one target, in one attempt and one poll. */
+/** One execution of a spec's step: on one target, in one attempt and one poll. */
 export interface StepCall {
   readonly ctx: CheckContext;
   readonly spec: Spec;
@@ -23,13 +23,13 @@ export interface StepCall {
   /** SQL and Redis steps ignore it. */
   readonly to: Destination;
   readonly variables: Variables;
-  /** Tells this sending from all others of the run, apart from those that differ only in their target. */
+  /** It is unique within the run, except that calls which differ only in their target share it. */
   readonly id: string;
   readonly options: StepOptions;
   readonly pauseMs?: number | undefined;
 }
 
-/** The request that a call is judged on. */
+/** The request whose response decides the result of a call. */
 export interface SentStep {
   readonly request: HttpRequest | ReadRequest;
   /** The providers that a chat's route may send the prompt to, if they are known. */

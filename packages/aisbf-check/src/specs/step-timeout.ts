@@ -6,8 +6,8 @@ export const timeLimitsOf = ({ expect }: SpecStep): readonly number[] =>
   expect.flatMap((expected) => (expected.kind === 'maxLatencyMs' || expected.kind === 'maxFirstTokenMs' ? expected.limit : []));
 
 /**
- * Returns the time-out of a step, or undefined if the usual limits apply. A response is awaited longer than the spec accepts, so that a
- * late one is measured instead of lost.
+ * Returns the time-out of a spec's step, or undefined if the default limits apply. The time-out exceeds the latency that the spec accepts,
+ * so that a late response is measured instead of aborted.
  */
 export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
   const { effect, timeoutMs } = step;

@@ -10,8 +10,8 @@ const BALANCER: Destination = { kind: 'balancer' };
 
 const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cluster).map(({ id }) => id);
 
-/** Leaves out draining nodes. */
-function named(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
+/** Resolves node ids and `balancer` to targets. Draining nodes are excluded. */
+function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
   const nodes = nodeIds(ctx).filter((id) => names.includes(id));
   const hasBalancer = names.includes('balancer') && ctx.cluster.entry !== undefined;
   return [...nodes.map(toNode), ...(hasBalancer ? [BALANCER] : [])];
@@ -19,14 +19,14 @@ function named(ctx: CheckContext, names: readonly string[]): readonly Destinatio
 
 /** Returns the targets that get a test of this spec. */
 function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
-  if (typeof on !== 'string') return named(ctx, on);
+  if (typeof on !== 'string') return targetsNamed(ctx, on);
   return [...nodeIds(ctx).map(toNode), ...(on === 'all' && ctx.cluster.entry !== undefined ? [BALANCER] : [])];
 }
 
-/** Returns the targets of a step in the test whose first step went to `origin`. A store is asked once. */
+/** Returns the targets of a step in the test whose first step went to `origin`. An SQL or Redis step runs only once. */
 export function stepTargets(ctx: CheckContext, { on, action }: SpecStep, origin: Destination): readonly Destination[] {
   if (on === 'same' || isStoreAction(action)) return [origin];
-  if (typeof on !== 'string') return named(ctx, on);
+  if (typeof on !== 'string') return targetsNamed(ctx, on);
   return nodeIds(ctx).flatMap((id) => (on === 'others' && origin.kind === 'node' && origin.id === id ? [] : toNode(id)));
 }
 
@@ -36,6 +36,7 @@ export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] 
   return nodes.length > 1 ? nodes : nodeIds(ctx);
 }
 
+/** Returns the test cases of a spec: one for each identity and target, or only for each identity if it sends no HTTP request. */
 export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
   const tests = spec.identities.map((identity) => ({ check: SPECS_CHECK, ...(identity !== NOBODY && { identity }), part: spec.name }));
   if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return tests;

@@ -25,7 +25,10 @@ import { type Variables, variablesIn } from './variables.js';
 
 const variablesOf = oncePer(({ action, expect }: SpecStep) => variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]));
 
-/** The tests of a plain spec send the same request to each target, so they can share what `sameOnAllNodes` or the balancer needs of other nodes. */
+/**
+ * A plain spec has one step, changes nothing, and sends the same request to every target.
+ * Its tests can therefore share the responses that `sameOnAllNodes` or a balancer test needs from other nodes.
+ */
 export const isPlain = oncePer(
   (spec: Spec): boolean =>
     allStepsOf(spec).length === 1 &&
@@ -33,7 +36,7 @@ export const isPlain = oncePer(
     !spec.steps.flatMap(variablesOf).some((name) => name === 'unique' || name === 'node'),
 );
 
-/** One attempt of a test. It keeps the captured values, and knows when the last step ended. */
+/** Runs the steps of one attempt of a spec test. It keeps the values that the steps capture, and the time when the last step ended. */
 export class TestRun {
   readonly #test: SpecTest;
   readonly #id: string;
@@ -59,7 +62,7 @@ export class TestRun {
     return this.#lastEndMs !== undefined;
   }
 
-  /** A login between two steps would count against `within`, and a cleanup step cannot log in after an interruption. */
+  /** Logs in before the first step. A later login would count against a `within` deadline, and is impossible after an interruption. */
   *logIn(): Judging<void> {
     const { ctx, spec, identity, origin } = this.#test;
     const logins = allStepsOf(spec).flatMap((step) => {
@@ -76,7 +79,7 @@ export class TestRun {
     if (reload !== undefined && this.hasSent) yield* sendReload(this.#test.ctx, reload, this.#id);
   }
 
-  /** Whether all values that a step needs have been captured. */
+  /** Returns true if all values that a step needs have been captured. */
   canRun(step: SpecStep): boolean {
     const variables = this.#variablesFor(step, this.#test.origin, this.#variables);
     return variablesOf(step).every((name) => Object.hasOwn(variables, name));
@@ -146,7 +149,7 @@ export class TestRun {
     };
   }
 
-  /** Captured values stay out of this text, because it is reported before they are known. */
+  /** Describes the test data that a cleanup step removes. It omits captured values, because it is reported before they are known. */
   #removedBy(step: SpecStep, to: Destination): TestData {
     const { spec, identity } = this.#test;
     const { action } = step;

@@ -3,7 +3,7 @@ import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Matcher } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 
-/** The values of `{{name}}`. A value is data: each function here encodes it for the place that it goes into. */
+/** The values of `{{name}}` in a spec. To prevent injection, each function here escapes them for their context: path, header, SQL and so on. */
 export type Variables = Readonly<Record<string, Json>>;
 
 const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;

@@ -10,6 +10,7 @@ export const ops: Identity = { id: 'ops', kind: 'global', token: secret('OPS') }
 export const admin: Identity = { id: 'root1', kind: 'user', username: 'root1', role: 'admin', token: secret('ROOT1') };
 export const alice: Identity = { id: 'alice', kind: 'user', username: 'alice', role: 'user', harness: true, token: secret('ALICE') };
 
+/** A made-up cluster for unit tests of checks. It declares every optional component. */
 export const baseCluster: Cluster = {
   name: 'tests',
   environment: 'production',
@@ -51,6 +52,7 @@ export const baseCluster: Cluster = {
   waivers: [],
 };
 
+/** Returns the context that a check receives for {@link baseCluster}, with these keys replaced. */
 export const context = (change: Partial<Cluster> = {}): CheckContext => ({
   cluster: { ...baseCluster, ...change },
   contract: contractFor('aisbf-0.99', '0.99.87'),

@@ -7,14 +7,14 @@ import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 
-/** No probe has a result. */
+/** An empty set of responses, as at the start of a run. */
 export const nothing: Responses = { get: () => undefined, all: () => [] };
 
-/** The result of a test case over these answers, as `judge RECORD` has it. */
+/** Evaluates one test case of a check against these responses, as `judge RECORD` does. A probe without a response counts as not sent. */
 export const judged = (check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses): TestResult =>
   replay(judgeCase(check, testCase, ctx), responses, notSent).value;
 
-/** The probes that a test case waits for, with these answers so far. */
+/** Returns the probes that a test case of a check would send next, given the responses so far. */
 export function wanted(check: Check, testCase: TestCase, ctx: CheckContext, responses: Responses = nothing): readonly ProbeRequest[] {
   const drive = new Drive();
   drive.add(judgeCase(check, testCase, ctx));

@@ -1,5 +1,6 @@
 import type { HttpResponse, Outcome } from '../../src/model/observation.js';
 
+/** Builds the outcome of a probe that got an HTTP response. A string body is sent as HTML, any other as JSON. */
 export const answered = (status: number, body: unknown, more: Partial<HttpResponse> = {}): Outcome => ({
   kind: 'answered',
   answer: {
@@ -19,14 +20,14 @@ export const unanswered = (errorClass: 'refused' | 'reset' | 'observer' | 'store
   message: `${errorClass} by the world`,
 });
 
-/** What MySQL says of a column that is not there. */
+/** MySQL's error for a missing column. */
 export const unknownColumn: Outcome = {
   kind: 'unanswered',
   class: 'store-error',
   message: "Unknown column 'x' in 'SELECT' (ER_BAD_FIELD_ERROR)",
 };
 
-/** What a Galera node without its cluster says to every statement. */
+/** The error with which a Galera node rejects every statement while it is cut off from its cluster. */
 export const refusedStatement: Outcome = {
   kind: 'unanswered',
   class: 'store-error',

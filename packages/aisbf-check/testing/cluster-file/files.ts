@@ -1,7 +1,8 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the syntax of variables in cluster files
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { ClusterFileError, parseCluster } from '../../src/cluster-file/load.js';
 
+/** Every secret in these fixtures contains this text, so that a test can search any output for a leak. */
 export const CANARY = 'canary-4f1d-token-value';
 
 export const ENV: Readonly<Record<string, string>> = {
@@ -14,7 +15,7 @@ export const ENV: Readonly<Record<string, string>> = {
   NODE_PORT: '17761',
 };
 
-/** A file in which all that can be said is said. */
+/** A cluster file that uses a wide range of keys, for tests of the parser. */
 export const WHOLE = `# yaml-language-server: $schema=../schema/cluster.schema.json
 name: shop
 environment: production
@@ -73,7 +74,7 @@ export function parse(text: string, env: Readonly<Record<string, string | undefi
   });
 }
 
-/** The problems of a text that must have some. */
+/** Parses an invalid cluster file and returns the error. Throws if the file is valid. */
 export function problemsOf(text: string, env?: Readonly<Record<string, string | undefined>>): ClusterFileError {
   try {
     parse(text, env);
@@ -84,6 +85,6 @@ export function problemsOf(text: string, env?: Readonly<Record<string, string | 
   throw new Error('the text was accepted');
 }
 
-/** Problems as `line:column path message`. */
+/** Formats each problem as `line:column path message`. */
 export const linesOf = (error: ClusterFileError): readonly string[] =>
   error.problems.map(({ line, column, path, message }) => `${line}:${column} ${path} ${message}`);

@@ -10,7 +10,7 @@ const recording = z.object({
 
 export type Recording = z.infer<typeof recording>;
 
-/** Answers of a released 0.99.87 node, taken by the project's own script. */
+/** Reads the requests and responses that were recorded from a released AISBF 0.99.87 node on one topic. */
 export function recordings(topic: string): readonly Recording[] {
   const file = new URL(`../../../../fixtures/recordings/aisbf-0.99.87/${topic}.json`, import.meta.url);
   return z
@@ -37,7 +37,7 @@ export const jsonView = (status: number, json: unknown): ResponseView => ({
   json,
 });
 
-/** A copy in which what stands at `path` is another value, or is gone where `value` is left out. */
+/** Returns a copy of a JSON value in which the field at `path` is replaced by `value`, or removed if `value` is undefined. */
 export function mutated(json: unknown, path: readonly (string | number)[], value?: unknown): unknown {
   const [step, ...rest] = path;
   if (step === undefined) return value;

@@ -8,7 +8,7 @@ import { Secret } from '../../src/model/secret.js';
 import { type RunOptions, run } from '../../src/probe/run.js';
 import type { RunEvent } from '../../src/record/events.js';
 
-/** As long as a machine busy with labs may take; whoever tests that time is up names a shorter one. */
+/** The time-outs are generous, for a busy machine. A test of a time-out sets a shorter one. */
 export const LIMITS: Limits = {
   connectTimeoutMs: 20_000,
   headersTimeoutMs: 20_000,
@@ -26,7 +26,7 @@ export const LIMITS: Limits = {
 
 export const OPS_TOKEN = 'ops-token-canary-0123456789';
 
-/** A cluster of nodes at these addresses (`n1`, `n2`, ...), with one global identity. */
+/** Builds a cluster whose nodes `n1`, `n2`, ... have these URLs, with one global identity. */
 export function clusterOf(urls: readonly string[], changes: Partial<Cluster> = {}): Cluster {
   return {
     name: 'test',
@@ -45,7 +45,7 @@ export function clusterOf(urls: readonly string[], changes: Partial<Cluster> = {
   };
 }
 
-/** A check of one test case that sends these probes, or does that work, and passes. */
+/** Builds a check with one test case that sends these probes, or runs this generator, and then passes. */
 export function checkSending(id: string, sends: (() => Judging<unknown>) | readonly ProbeRequest[]): Check {
   return {
     id,
@@ -76,7 +76,7 @@ export function observationsOf(events: readonly RunEvent[]): readonly Observatio
   return events.flatMap((event) => (event.type === 'observed' ? [event.observation] : []));
 }
 
-/** Asks these requests in one check and gives the outcomes by key. */
+/** Sends these requests through the real runner, and returns their outcomes by request key. */
 export async function outcomesOf(
   cluster: Cluster,
   requests: readonly ProbeRequest[],

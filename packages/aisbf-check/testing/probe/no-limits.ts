@@ -1,6 +1,6 @@
 import type { Limits } from '../../src/cluster-file/cluster.js';
 
-/** For clusters that are only judged, never asked: none of these is looked at but the last. */
+/** Placeholder limits for tests that evaluate responses but send no request. Only the limits that checks read have realistic values. */
 export const NO_LIMITS: Limits = {
   connectTimeoutMs: 1,
   headersTimeoutMs: 1,

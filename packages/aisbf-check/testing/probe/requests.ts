@@ -9,7 +9,7 @@ export function get(to: Destination, path: string, changes: Partial<HttpRequest>
   return { kind: 'http', key: requestKey(parts), effect: 'read', factors: {}, ...parts, ...changes };
 }
 
-/** A chat over these providers; each `nth` is a probe of its own. */
+/** Builds a chat request that may reach these providers. Requests with different `nth` are separate probes. */
 export function chat(
   to: Destination,
   kind: ChatHarm['kind'],
@@ -23,14 +23,14 @@ export function chat(
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'spends', factors: {}, ...parts, chat: harm };
 }
 
-/** A chat that is looked at twice where its answer comes later than that. */
+/** Builds a chat that the runner repeats if its response takes longer than `lateAfterMs`. */
 export function lookedAtTwice(to: Destination, providers: readonly string[], nth: number | string, lateAfterMs: number): HttpRequest {
   const first = chat(to, 'direct', providers, nth, lateAfterMs);
   const { key, body } = chat(to, 'direct', providers, `${nth}, again`, lateAfterMs);
   return { ...first, chat: { kind: 'direct', providers, lateAfterMs, again: { key, body } } };
 }
 
-/** A chat's answer as it should be. */
+/** The body of a valid chat response. */
 export const completion = {
   id: 'chatcmpl-1',
   object: 'chat.completion',

@@ -7,21 +7,22 @@ import type { RunRecord } from '../../src/record/events.js';
 import type { Document } from '../../src/report/document.js';
 import { assessOnItsDay } from '../../src/run/assess.js';
 
-/** Keys of probes, with those of their steps: each is recorded by itself as well. */
-class Keys {
+/** Collects the keys of probes, including those of nested probes, which are recorded separately. */
+class ProbeKeys {
   readonly all = new Set<string>();
-  readonly #looked = new Set<object>();
+  readonly #visited = new Set<object>();
 
   add(value: unknown): void {
-    // Test cases over all nodes wait for the same lists again and again.
-    if (typeof value !== 'object' || value === null || this.#looked.has(value)) return;
-    this.#looked.add(value);
+    // Test cases that cover all nodes yield the same lists many times.
+    if (typeof value !== 'object' || value === null || this.#visited.has(value)) return;
+    this.#visited.add(value);
     if ('effect' in value && 'key' in value && typeof value.key === 'string') this.all.add(value.key);
     for (const part of Object.values(value)) this.add(part);
   }
 }
 
-function* noting<T>(work: Judging<T>, keys: Keys): Judging<T> {
+/** Runs a check's generator unchanged, and collects the keys of all probes that it requests. */
+function* collectProbeKeys<T>(work: Judging<T>, keys: ProbeKeys): Judging<T> {
   let step = work.next();
   while (step.done !== true) {
     keys.add(step.value);
@@ -34,19 +35,19 @@ export interface Judged {
   readonly record: RunRecord;
   readonly ctx: CheckContext;
   readonly document: Document;
-  /** Keys of the probes whose results the checks looked for. */
+  /** The keys of the probes whose responses the checks requested. */
   readonly lookedFor: ReadonlySet<string>;
 }
 
-/** Judges a record with today's checks, and notes what they look for in it. Once for each record. */
+/** Evaluates a stored run record with the current checks, and notes which of its probes they request. The result is cached. */
 export const judged = oncePer((record: RunRecord): Judged => {
-  const keys = new Keys();
-  const noted = allChecks.map((check): Check => ({ ...check, judge: (cell, ctx) => noting(check.judge(cell, ctx), keys) }));
+  const keys = new ProbeKeys();
+  const noted = allChecks.map((check): Check => ({ ...check, judge: (cell, ctx) => collectProbeKeys(check.judge(cell, ctx), keys) }));
   const { view, document } = assessOnItsDay(record, noted);
   return { record, ctx: view.ctx, document, lookedFor: keys.all };
 });
 
-/** What a probe asks, whoever and whatever it is about: names differ from record to record. */
+/** Describes a probe without the names of nodes and users, which differ from record to record. */
 function kindOf(probe: ProbeRequest): string {
   if (probe.kind === 'sql') return `SQL ${probe.sql}`;
   if (probe.kind === 'redis') return `Redis ${probe.op.name}`;
@@ -63,7 +64,7 @@ function kindOf(probe: ProbeRequest): string {
   return [probe.method, path, ...parts.flatMap(([name, part]) => (part === undefined ? [] : [name]))].join(' ');
 }
 
-/** Kinds of probes in these records of which today's checks find no result at all. */
+/** Lists the kinds of probes in these records that the current checks never request. This reveals a changed probe key, which breaks old records. */
 export function lostKinds(runs: readonly Judged[]): readonly string[] {
   const [sent, found] = [new Set<string>(), new Set<string>()];
   for (const { record, lookedFor } of runs) {

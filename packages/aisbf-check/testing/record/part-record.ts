@@ -18,9 +18,9 @@ import { borrowed, type Rename, repeatsWord, sameForSamePrompt } from '../stored
 import type { Edit } from '../stored/edits.js';
 
 export interface PartOptions {
-  /** What the cluster file says otherwise. */
+  /** Replaces keys of the recorded cluster file. */
   readonly cluster?: Partial<Cluster>;
-  /** For nodes and models of that file which the record lacks. */
+  /** Maps nodes and models that the record lacks to those that it has. */
   readonly rename?: Rename;
   readonly checks?: readonly Check[];
   readonly shard?: ShardOf;
@@ -34,7 +34,7 @@ const fail = (error: unknown): never => {
   throw typeof error === 'string' ? new Error(error) : error;
 };
 
-/** What the test cases ask for, round by round, with what the edits make of it. */
+/** Simulates the runner: collects the probes that the test cases request, round by round, and lets the edits supply each response. */
 function observe(cases: readonly PlannedCase[], ctx: CheckContext, startedMs: number, edits: readonly Edit[]): readonly Observation[] {
   const byKey = new Map<string, Observation>();
   const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
@@ -55,8 +55,8 @@ function observe(cases: readonly PlannedCase[], ctx: CheckContext, startedMs: nu
 }
 
 /**
- * The record of a shard, of a vantage point or of a whole run that got the responses of a stored record. Each shard has a seed of its own, as
- * in a real run. It does not use `rerun`: that finds the corpus by `import.meta.url`, which the bundle of `bench:scale` lacks.
+ * Builds the run record of a shard, a vantage point or a complete run from the responses of a stored record. Each shard has its own seed, as
+ * in a real run. It does not use `rerun`, which locates the corpus by `import.meta.url`: the bundled scale benchmark lacks that.
  */
 export function partRecord(
   source: RunRecord,
@@ -70,7 +70,7 @@ export function partRecord(
   };
   const { cells, notApplicable, worstCase, share } = planRun(checks, ctx, undefined, fail, shard);
   const unrecordedReads = sameForSamePrompt((outcome) => outcome.kind === 'withheld' && outcome.because === 'not-asked');
-  const killed: RunRecord = {
+  const unfinished: RunRecord = {
     started: {
       ...started,
       seed: ctx.seed,
@@ -84,5 +84,5 @@ export function partRecord(
     observations: observe(cells, ctx, Date.parse(started.at), [borrowed(source, rename), repeatsWord, unrecordedReads, ...edits]),
   };
   const { at = started.at, durationMs = 0 } = source.ended ?? {};
-  return { ...killed, ended: { type: 'run-ended', at, durationMs, spent: spentBy(killed) } };
+  return { ...unfinished, ended: { type: 'run-ended', at, durationMs, spent: spentBy(unfinished) } };
 }

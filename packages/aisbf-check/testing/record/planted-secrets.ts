@@ -1,4 +1,4 @@
-/** Every planted secret contains this, so that one search finds any of them. */
+/** Tests of redaction plant random secrets in texts. Every such secret contains this marker, so that one search finds any leak. */
 export const PLANTED = 'Zq7x';
 
 type Random = () => number;
@@ -52,7 +52,7 @@ const FIELDS: readonly ((name: string, secret: string) => string)[] = [
   (_, secret) => `rejected sk-proj-${secret.replace(/\W|_/g, '')}0123456789`,
 ];
 
-/** How nodes and providers pass on each other's errors. */
+/** The forms in which nodes and providers wrap each other's errors. */
 const WRAPPERS: readonly ((text: string) => string)[] = [
   (text) => `Error code: 401 - ${text} (after 2 retries)`,
   (text) => `Traceback:\n${text}\n`,
@@ -60,7 +60,7 @@ const WRAPPERS: readonly ((text: string) => string)[] = [
   (text) => JSON.stringify({ detail: text }).replaceAll('/', '\\/'),
 ];
 
-/** A URL or a key-like field with a secret, quoted in up to two errors. */
+/** Returns a URL or a key-like field with a secret, wrapped in up to 2 error messages. */
 export function textWithSecret(random: Random): string {
   let text = random() < 0.4 ? urlWithSecret(random) : pick(random, FIELDS)(pick(random, SECRET_NAMES), newSecret(random));
   for (let depth = pick(random, [0, 1, 2]); depth > 0; depth--) text = pick(random, WRAPPERS)(text);

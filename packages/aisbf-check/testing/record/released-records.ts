@@ -9,16 +9,16 @@ import type { Document } from '../../src/report/document.js';
 
 const findings = z.array(z.object({ id: z.string(), culprits: z.array(z.object({ factor: z.string(), level: z.string() })) }));
 const checks = z.record(z.string(), z.string());
-const said = z.object({ exitCode: z.number(), findings, checks });
+const verdictSchema = z.object({ exitCode: z.number(), findings, checks });
 
-/** What is said of a record, as far as it must never change: the results of checks by their ids, findings with their suspects in words. */
+/** The parts of a record's verdict that must stay the same across releases: exit code, findings with their suspects, and results by check id. */
 export interface Said {
   readonly exitCode: number;
   readonly findings: readonly string[];
   readonly checks: Readonly<Record<string, string>>;
 }
 
-/** A result that was wrong when the record was made. What is left out is as it was. */
+/** Corrects a verdict that was wrong when the record was made. Omitted fields stay as they were. */
 const correction = z.object({
   reason: z.string().min(1),
   exitCode: z.number().exactOptional(),
@@ -27,11 +27,11 @@ const correction = z.object({
 });
 
 export interface ReleasedRecord {
-  /** Commit and name. */
+  /** The form is `COMMIT/NAME`. */
   readonly name: string;
   readonly record: RunRecord;
   readonly before: Said;
-  /** `before`, with what was corrected since. */
+  /** This is `before` with the corrections applied. */
   readonly expected: Said;
 }
 
@@ -40,17 +40,17 @@ interface Found {
   readonly culprits: readonly { readonly factor: string; readonly level: string }[];
 }
 
-/** A finding by the id that it has now, with its suspects. */
-function inWords({ id, culprits }: Found): string {
+/** Formats a finding as its current id, followed by its suspects. */
+function formatFinding({ id, culprits }: Found): string {
   const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`).sort();
   return [currentFindingId(id), ...suspects].join(', ');
 }
 
-const saidThen = (then: z.infer<typeof said>): Said => ({ ...then, findings: then.findings.map(inWords).sort() });
+const normalizeVerdict = (then: z.infer<typeof verdictSchema>): Said => ({ ...then, findings: then.findings.map(formatFinding).sort() });
 
 export const saidOf = (document: Document): Said => ({
   exitCode: document.exitCode,
-  findings: document.findings.map(inWords).sort(),
+  findings: document.findings.map(formatFinding).sort(),
   checks: Object.fromEntries(document.checks.map(({ id, verdict }) => [id, verdict])),
 });
 
@@ -58,14 +58,14 @@ const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'
 
 const PACKED = '.ndjson.gz';
 
-/** A packed record, as events of one line each. */
+/** Reads the events of a gzipped record, one per line. */
 const eventsIn = (path: string): readonly unknown[] =>
   gunzipSync(readFileSync(path))
     .toString()
     .split('\n')
     .flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
 
-/** Records that released commits wrote, `COMMIT/records/NAME.ndjson.gz` in the folder, each with what that commit said of it. */
+/** Reads the run records of earlier releases (`COMMIT/records/NAME.ndjson.gz`), each with the verdict of its release, for compatibility tests. */
 export function releasedRecords(folder: string): readonly ReleasedRecord[] {
   return readdirSync(folder).flatMap((commit) => {
     const records = join(folder, commit, 'records');
@@ -76,14 +76,14 @@ export function releasedRecords(folder: string): readonly ReleasedRecord[] {
       .filter((file) => file.endsWith(PACKED))
       .map((file): ReleasedRecord => {
         const name = file.slice(0, -PACKED.length);
-        const then = said.parse(readJson(join(records, `${name}.expected.json`)));
+        const original = verdictSchema.parse(readJson(join(records, `${name}.expected.json`)));
         const { reason: _, ...corrected } = corrections[name] ?? { reason: '' };
-        const now = { ...then, ...corrected, checks: { ...then.checks, ...corrected.checks } };
+        const now = { ...original, ...corrected, checks: { ...original.checks, ...corrected.checks } };
         return {
           name: `${commit}/${name}`,
           record: recordOf(eventsIn(join(records, file))),
-          before: saidThen(then),
-          expected: saidThen(now),
+          before: normalizeVerdict(original),
+          expected: normalizeVerdict(now),
         };
       });
   });

@@ -1,4 +1,4 @@
-/** What `npm run bench -- scale` needs, as one entry. */
+/** The entry point that `npm run bench -- scale` bundles. It builds run records of large clusters without sending a request. */
 
 import { readFileSync } from 'node:fs';
 import { once } from 'es-toolkit';
@@ -12,13 +12,13 @@ export { mergeRecords } from '../../src/record/merge-records.js';
 export { runEvents } from '../../src/record/run-events.js';
 export { assess } from '../../src/run/assess.js';
 
-/** Read from where `npm run` starts: a bundle does not know the place of its sources. */
+/** The path is relative to the working directory, because a bundle does not know where its sources are. */
 const healthy = once((): RunRecord => {
   const lines = (unpack(readFileSync('fixtures/corpus/current.ndjson.br')).get('healthy-lab') ?? '').split('\n');
   return recordOf(lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line)));
 });
 
-/** A run in which the nodes `n0`, `n1`, ... respond to the models `alpha/m0`, `alpha/m1`, ... as aisbf-1 of the healthy lab did to its own. */
+/** Builds a run in which the nodes `n0`, `n1`, ... and the models `alpha/m0`, `alpha/m1`, ... reuse the responses of aisbf-1 in the healthy lab. */
 export const playedRecord = (options: PartOptions): RunRecord =>
   partRecord(healthy(), {
     ...options,

@@ -13,7 +13,7 @@ import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 import { NO_LIMITS } from '../probe/no-limits.js';
 
-/** A value that must be found in no report. */
+/** The value of every secret in these fixtures. No report may contain it. */
 export const CANARY = 'canary-0c5e1a77';
 
 export const cluster: Cluster = {
@@ -66,7 +66,7 @@ export function judged(cell: TestCase, status: TestResult['status'], reason: str
   return { id: caseId(cell), cell, factors: {}, verdict: { status, code, reason, evidence, data: {} } };
 }
 
-/** A run over the cluster with these test cases; the checks are those that the test cases name, and `not-here`, which does not apply. */
+/** Builds an evaluated run for tests of reports. It has the checks that the test cases name, and a check `not-here` that does not apply. */
 export function viewOf(cells: readonly JudgedCase[], observations: readonly Observation[] = []): RunView {
   const ids = [...new Set([...cells.map(({ cell }) => cell.check), 'not-here'])];
   const contract = contractOf('aisbf-0.99', '');

@@ -1,6 +1,6 @@
 import type { Spec, SpecStep } from '../../src/model/spec.js';
 
-/** A step that reads `/version`, with these changes. */
+/** Builds a spec step that requests `/version`, with these fields replaced. */
 export const aStep = (changes: Partial<SpecStep> = {}): SpecStep => ({
   action: { kind: 'request', method: 'GET', path: '/version' },
   effect: 'read',
@@ -11,7 +11,7 @@ export const aStep = (changes: Partial<SpecStep> = {}): SpecStep => ({
   ...changes,
 });
 
-/** A loaded spec of one step, with these changes. */
+/** Builds a loaded spec (a user's own test) with one step, with these fields replaced. */
 export const aSpec = (changes: Partial<Spec> = {}): Spec => ({
   name: 'the version is shown',
   file: 'specs/app.yaml',

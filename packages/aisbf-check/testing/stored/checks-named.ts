@@ -1,7 +1,7 @@
 import type { Check } from '../../src/checks/core/check.js';
 import { allChecks, checkById } from '../../src/checks/registry.js';
 
-/** The checks of these ids, in the order of a run. */
+/** Returns the checks with these ids, in the order in which they run. */
 export function checksNamed(...ids: readonly string[]): readonly Check[] {
   const unknown = ids.find((id) => checkById(id) === undefined);
   if (unknown !== undefined)

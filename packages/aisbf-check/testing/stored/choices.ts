@@ -5,17 +5,20 @@ import { answered } from '../checks/outcomes.js';
 import { type Edit, http, instead } from './edits.js';
 import { stored } from './records.js';
 
-/** Edits that give a stored cluster what an operator may choose, and the keys of the cluster file that declare it. */
+/**
+ * Simulates optional set-ups in tests: several workers, no authentication, sticky sessions, a cache in MySQL.
+ * An `Edit` changes the responses of a stored run. A `declare...` function returns the matching keys of the cluster file.
+ */
 
 const METHODS = ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'];
 
-/** Process 0 to 9 each list the methods in another order. */
+/** Returns the `Allow` header of process 0 to 9. The order of its methods is the fingerprint of a process. */
 const orderOf = (process: number): string => {
   const methods = process < METHODS.length ? METHODS : METHODS.toReversed();
   return methods.map((_, index) => methods[(index + process) % methods.length]).join(', ');
 };
 
-/** These processes take the connections to a node in turn. Equal numbers at two nodes are the same process. */
+/** These processes serve the connections to a node in turn. The same number on 2 nodes means the same process. */
 export function servedBy(node: string, processes: readonly number[]): Edit {
   let connection = 0;
   return instead(http({ node, method: 'HEAD' }), () =>
@@ -36,7 +39,7 @@ export const declareWorkers = ({ nodes }: Cluster, workers: number): Partial<Clu
 /** In this record, authentication is off on aisbf-3 only. */
 export const AUTHENTICATION_OFF_ON_THIRD = 'node-auth-off@earlier';
 
-const withoutPlace = (request: ProbeRequest) => request.kind === 'http' && [request.method, request.path, request.bearer];
+const withoutTarget = (request: ProbeRequest) => request.kind === 'http' && [request.method, request.path, request.bearer];
 
 /** These nodes respond as aisbf-3 did in {@link AUTHENTICATION_OFF_ON_THIRD}. */
 export const authenticationOffOn =
@@ -45,7 +48,7 @@ export const authenticationOffOn =
     if (!nodes.includes(question.factors.node ?? '')) return undefined;
     const isThird = http({ node: 'aisbf-3' });
     const counterpart = stored(AUTHENTICATION_OFF_ON_THIRD).observations.find(
-      (other) => isThird(other.question, other) && isEqual(withoutPlace(other.question), withoutPlace(question)),
+      (other) => isThird(other.question, other) && isEqual(withoutTarget(other.question), withoutTarget(question)),
     );
     return counterpart && { outcome: counterpart.outcome };
   };

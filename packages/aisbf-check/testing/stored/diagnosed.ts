@@ -12,15 +12,15 @@ export type Diagnosed = ReturnType<typeof diagnoseFully> & { readonly view: RunV
 
 const diagnose = (view: RunView): Diagnosed => ({ view, ...diagnoseFully(view, new Date(view.record.started.at)) });
 
-/** A record as it stands, judged and diagnosed on its day. */
+/** Evaluates and diagnoses a stored run record, with the clock set to the start of that run. */
 export const diagnosed = oncePer((record: RunRecord): Diagnosed => diagnose(judgeRecord(record, allChecks, contractOf)));
 
-/** The diagnosis of a {@link rerun}: the checks themselves make the results of the edited responses. */
+/** Runs the checks against edited responses of a stored record (see {@link rerun}), and diagnoses the results. */
 export function diagnosedRerun(options: RerunOptions): Diagnosed {
   const { record, results } = rerun(options);
   return diagnose(judgeRecord(record, options.checks ?? allChecks, contractOf, results));
 }
 
-/** Findings as `id: factor level, factor level`. */
+/** Formats each finding as `id: factor level, factor level`, such as `node-slow: node aisbf-3`. */
 export const named = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ id, culprits }) => `${id}: ${culprits.map(({ factor, level }) => `${factor} ${level}`).join(', ')}`);

@@ -1,21 +1,21 @@
 import type { HttpResponse, Observation, Outcome } from '../../src/model/observation.js';
 import type { HttpRequest, ProbeRequest } from '../../src/model/probe-request.js';
 
-/** What a test changes of one stored response; undefined: nothing. It knows nothing of AISBF: the test says what comes back. */
+/** Tests simulate a fault by editing the responses of a stored run. An edit returns the fields to replace, or undefined to keep the response. */
 export type Edit = (stored: Observation) => Partial<Pick<Observation, 'outcome' | 'atMs' | 'durationMs'>> | undefined;
 
-/** Which probes an edit is for. */
+/** Selects the probes that an edit applies to. */
 export type Where = (request: ProbeRequest, stored: Observation) => boolean;
 
-/** HTTP requests; fields that are left out do not matter. */
+/** A filter for HTTP requests. An omitted field matches everything. */
 export interface Requests {
-  /** Sent to it directly. */
+  /** Matches requests that were sent directly to this node. */
   readonly node?: string;
-  /** Sent to the balancer; with a node's id: and served by that node. */
+  /** Matches requests that were sent to the balancer. A node id also requires that this node served them. */
   readonly balancer?: true | string;
   readonly identity?: string;
   readonly method?: HttpRequest['method'];
-  /** Without its query. */
+  /** The query string is ignored. */
   readonly path?: string | RegExp;
   readonly chat?: boolean;
 }
@@ -27,31 +27,31 @@ export function http({ node, balancer, identity, method, path, chat }: Requests 
   return (request, stored) => {
     if (request.kind !== 'http') return false;
     const { to, bearer } = request;
-    const bare = request.path.replace(/\?.*$/, '');
+    const pathWithoutQuery = request.path.replace(/\?.*$/, '');
     return (
       (node === undefined || (to.kind === 'node' && to.id === node)) &&
       (balancer === undefined || (to.kind === 'balancer' && (balancer === true || httpOf(stored)?.servedBy?.node === balancer))) &&
       (identity === undefined || (bearer.kind === 'identity' && bearer.id === identity)) &&
       (method === undefined || request.method === method) &&
-      (path === undefined || (typeof path === 'string' ? bare === path : path.test(bare))) &&
+      (path === undefined || (typeof path === 'string' ? pathWithoutQuery === path : path.test(pathWithoutQuery))) &&
       (chat === undefined || chat === (request.chat !== undefined))
     );
   };
 }
 
-/** Statements whose text matches. */
+/** Selects the SQL statements whose text matches. */
 export const sql =
   (text = /./): Where =>
   (request) =>
     request.kind === 'sql' && text.test(request.sql);
 
-/** These probes come to that instead. */
+/** Replaces the outcome of the selected probes. */
 export const instead =
   (where: Where, outcome: Outcome | ((stored: Observation) => Outcome)): Edit =>
   (stored) =>
     where(stored.question, stored) ? { outcome: typeof outcome === 'function' ? outcome(stored) : outcome } : undefined;
 
-/** The HTTP responses to these probes have other fields. */
+/** Replaces fields in the HTTP responses to the selected probes. */
 export const patched =
   (where: Where, change: (response: HttpResponse, stored: Observation) => Partial<HttpResponse>): Edit =>
   (stored) => {
@@ -60,7 +60,7 @@ export const patched =
     return { outcome: { kind: 'answered', answer: { ...response, ...change(response, stored) } } };
   };
 
-/** These probes take so many milliseconds. */
+/** Sets the duration of the selected probes. */
 export const taking =
   (where: Where, durationMs: number): Edit =>
   (stored) =>

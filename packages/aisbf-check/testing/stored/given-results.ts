@@ -6,7 +6,7 @@ import type { Given } from './with-results.js';
 
 const FIELDS = ['check', 'node', 'identity', 'route', 'entry', 'part'] as const;
 
-/** Test cases that have this value, or one of these; fields that are left out do not matter. */
+/** A filter for test cases. Each field takes one value or a list of values, and an omitted field matches everything. */
 export type Cases = Partial<Record<(typeof FIELDS)[number], string | readonly string[]>>;
 
 export const at =
@@ -14,7 +14,7 @@ export const at =
   (testCase: TestCase): boolean =>
     FIELDS.every((field) => cases[field] === undefined || [cases[field]].flat().some((one) => one === testCase[field]));
 
-/** For `withResults`. Without evidence: the stored responses are those of another result. */
+/** Builds a result override for `withResults`. It clears the evidence, because the stored responses belong to the original result. */
 const given =
   (status: TestResult['status']) =>
   (cases: Cases, code: string, data: TestResult['data'] = {}): Given => ({ where: at(cases), status, code, data, evidence: [] });
@@ -23,7 +23,7 @@ export const failing = given('fail');
 export const inconclusive = given('unknown');
 export const skipped = given('not-evaluated');
 
-/** The same results under a cluster file that differs in what no check reads: waivers, `require`. */
+/** Replaces keys of an evaluated run's cluster file and keeps the results. Use it only for keys that no check reads, such as `waivers`. */
 export const withCluster = (view: RunView, cluster: Partial<Cluster>): RunView => ({
   ...view,
   ctx: { ...view.ctx, cluster: { ...view.ctx.cluster, ...cluster } },

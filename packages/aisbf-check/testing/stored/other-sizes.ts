@@ -9,11 +9,11 @@ import { healthy, stored } from './records.js';
 import type { RerunOptions } from './rerun.js';
 import { responsesIn } from './responses.js';
 
-/** Whether the healthy lab was recorded with that check. A later check finds none of its own probes there. */
+/** Returns true if the stored run of the healthy lab included this check. A newer check finds no responses there. */
 export const isRecorded = ({ id }: Check): boolean => healthy().started.checks.some((check) => check.id === id);
 
-/** What the healthy lab does not declare, so that its checks have a subject too. */
-const furtherSubjects: Partial<Cluster> = {
+/** Declarations that the healthy lab lacks. With them, every check has something to test. */
+const extraDeclarations: Partial<Cluster> = {
   consistency: [
     { id: 'models', request: 'GET /v1/models', as: 'ops', project: 'sort(data[*].id)', expect: 'agree' },
     { id: 'version', request: 'GET /version', as: 'ops', project: 'version', expect: 'equal', value: '0.99.87' },
@@ -21,7 +21,7 @@ const furtherSubjects: Partial<Cluster> = {
   ...(baseCluster.rateLimit && { rateLimit: baseCluster.rateLimit }),
 };
 
-/** A handshake with a certificate that outlasts every recording. */
+/** Returns a stored TLS handshake whose certificates expire far in the future. */
 function handshake(): Outcome {
   const { outcome } = stored('node-certificate-expires-soon@aisbf-3').observations.find(({ question }) => question.kind === 'tls') ?? {};
   if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'tls')
@@ -30,7 +30,7 @@ function handshake(): Outcome {
   return { kind: 'answered', answer: { ...outcome.answer, chain } };
 }
 
-/** A client gets as many responses from a node as are declared. */
+/** Each node accepts the declared number of requests, and then returns 429. */
 function refusedBeyondLimit(): Edit {
   const counts = new Map<string | undefined, number>();
   const refusal = answered(429, { error: 'Too many requests', retry_after: 60 });
@@ -39,21 +39,21 @@ function refusedBeyondLimit(): Edit {
     ({ question: { factors } }) => {
       const before = counts.get(factors.node) ?? 0;
       counts.set(factors.node, before + 1);
-      return before < (furtherSubjects.rateLimit?.requests ?? 0) ? answered(400, { detail: 'Invalid config type' }) : refusal;
+      return before < (extraDeclarations.rateLimit?.requests ?? 0) ? answered(400, { detail: 'Invalid config type' }) : refusal;
     },
   );
 }
 
-/** In a series of changes, these nodes show what aisbf-1 showed. */
-const watching =
+/** In a convergence probe, which watches a change spread, these nodes get the observations of aisbf-1. */
+const convergeLikeFirstNode =
   (ids: readonly string[]): Edit =>
   ({ outcome }) => {
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;
     const changes: ConvergenceResponse['changes'] = outcome.answer.changes.map((change) => ({
       ...change,
-      watched: change.watched.flatMap((one) => {
-        if (one.node === undefined) return [one];
-        return one.node === 'aisbf-1' ? ids.map((node) => ({ ...one, node })) : [];
+      watched: change.watched.flatMap((watch) => {
+        if (watch.node === undefined) return [watch];
+        return watch.node === 'aisbf-1' ? ids.map((node) => ({ ...watch, node })) : [];
       }),
     }));
     return { outcome: { kind: 'answered', answer: { ...outcome.answer, changes } } };
@@ -68,8 +68,8 @@ function servedInTurn(ids: readonly string[]): Edit {
   });
 }
 
-/** Each node lists the methods in an order of its own, as separate processes do. */
-const ownOrders = (ids: readonly string[]): Edit =>
+/** Each node lists the methods of its `Allow` header in a different order, as separate processes do. */
+const distinctMethodOrders = (ids: readonly string[]): Edit =>
   patched(http({ method: 'HEAD' }), ({ headers }, { question }) => {
     const index = ids.indexOf(question.factors.node ?? '');
     const left = ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'];
@@ -78,24 +78,24 @@ const ownOrders = (ids: readonly string[]): Edit =>
   });
 
 /**
- * The healthy lab with so many nodes, and with a subject for every check. Further nodes get the stored responses of aisbf-1. The edits count,
- * so the result serves one rerun.
+ * Returns the options for `rerun` that scale the stored healthy run to `count` nodes, with something to test for every check.
+ * Additional nodes get the responses of aisbf-1. The edits have state, so the result serves only one rerun.
  */
 export function labOf(count: number): Required<Pick<RerunOptions, 'cluster' | 'edits'>> {
   const ids = Array.from({ length: count }, (_, at) => `aisbf-${at + 1}`);
   const recorded = new Set(healthy().started.cluster.nodes.map(({ id }) => id));
-  const ofFirst = borrowed(healthy(), (text) => text.replaceAll(/aisbf-\d+/g, (id) => (recorded.has(id) ? id : 'aisbf-1')));
+  const likeFirstNode = borrowed(healthy(), (text) => text.replaceAll(/aisbf-\d+/g, (id) => (recorded.has(id) ? id : 'aisbf-1')));
   return {
-    cluster: { ...furtherSubjects, nodes: ids.map((id) => ({ id, url: `https://${id}` })) },
+    cluster: { ...extraDeclarations, nodes: ids.map((id) => ({ id, url: `https://${id}` })) },
     edits: [
-      (one) => (responsesIn(healthy()).same(one.question) === undefined ? ofFirst(one) : undefined),
+      (one) => (responsesIn(healthy()).same(one.question) === undefined ? likeFirstNode(one) : undefined),
       repeatsWord,
       sameForSamePrompt(() => true),
       instead(({ kind }) => kind === 'tls', handshake),
       refusedBeyondLimit(),
-      watching(ids),
+      convergeLikeFirstNode(ids),
       servedInTurn(ids),
-      ownOrders(ids),
+      distinctMethodOrders(ids),
     ],
   };
 }

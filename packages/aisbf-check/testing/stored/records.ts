@@ -8,7 +8,7 @@ import { recordOf } from '../../src/record/reader.js';
 
 const CORPUS = fileURLToPath(new URL('../../../../fixtures/corpus', import.meta.url));
 
-/** The pack of each record, from the pages beside the packs. */
+/** Maps the name of each record to its pack (a compressed file of records). The YAML file beside each pack lists the names. */
 const packs = once(
   (): ReadonlyMap<string, string> =>
     new Map(
@@ -22,7 +22,7 @@ const packs = once(
 
 const textsOf = memoize((pack: string) => unpack(readFileSync(join(CORPUS, `${pack}.ndjson.br`))));
 
-/** The record of that name in `fixtures/corpus/*.yaml`: a run against a lab, with the fault that the name says. */
+/** Loads a run record by its name in `fixtures/corpus/*.yaml`. Each is a run against a local test cluster (a lab) with the named fault. */
 export const stored = memoize((name: string): RunRecord => {
   const pack = packs().get(name);
   const text = pack === undefined ? undefined : textsOf(pack).get(name);
@@ -31,5 +31,5 @@ export const stored = memoize((name: string): RunRecord => {
   return recordOf(eventsIn(text));
 });
 
-/** Today's probes on a healthy lab, under the names of `docs/faults.md`. `npm run update -- healthy-record` records it. */
+/** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');

@@ -6,14 +6,14 @@ import type { TestResult } from '../../src/model/test-result.js';
 import { stored } from './records.js';
 import { type RerunOptions, rerun } from './rerun.js';
 
-/** One way for a check to be anything but green. */
+/** A fault, and the result other than a pass (a "red") that it must cause in one test case of a check. */
 export interface Red extends Pick<RerunOptions, 'cluster' | 'edits'> {
   readonly fault: string;
-  /** Name of a record of the corpus; default: the healthy lab. Without `edits` and `cluster` it is judged as it stands. */
+  /** The name of a stored record; the default is the healthy lab. Without `edits` and `cluster` it is evaluated unchanged. */
   readonly record?: string;
-  /** Test case without the check's id: `aisbf-3/-/-/-/-`. */
+  /** The id of the test case without the id of the check, such as `aisbf-3/-/-/-/-`. */
   readonly cell: string;
-  /** Default: fail. */
+  /** The default is `fail`. */
   readonly status?: TestResult['status'];
   readonly code: TestResult['code'];
   readonly data?: Readonly<Record<string, unknown>>;
@@ -28,8 +28,8 @@ function resultsOf(checks: readonly Check[], { record, cluster, edits }: Red): R
 }
 
 /**
- * In each of these records that test case of the check has that code.
- * @param beside checks whose probes it looks at
+ * Defines one unit test for each fault, which asserts that the check gives the expected result.
+ * @param beside other checks that must run too, because this one reads their probes
  */
 export function goesRed(check: Check, reds: readonly Red[], beside: readonly Check[] = []): void {
   test.each(reds)('$cell: $fault gives $code', (red) => {
@@ -37,7 +37,7 @@ export function goesRed(check: Check, reds: readonly Red[], beside: readonly Che
     const results = resultsOf([check, ...beside], red);
     const result = results.get(`${check.id}/${cell}`);
     expect(result).toMatchObject({ status, code, data });
-    // An overlap of prefixes is read from the cluster file.
+    // Overlapping prefixes are found in the cluster file, so that failure has no probe as evidence.
     if (status === 'fail' && code !== 'prefixes-overlap') expect(result?.evidence.length).toBeGreaterThan(0);
     for (const green of stillGreen) expect(results.get(`${check.id}/${green}`)).toMatchObject({ status: 'pass' });
   });

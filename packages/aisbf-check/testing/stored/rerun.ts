@@ -19,31 +19,31 @@ import { healthy } from './records.js';
 import { responsesIn } from './responses.js';
 
 export interface RerunOptions {
-  /** Default: the healthy lab. */
+  /** The default is the stored run of the healthy lab. */
   readonly record?: RunRecord;
-  /** Default: all. */
+  /** The default is all checks. */
   readonly checks?: readonly Check[];
-  /** What the cluster file says otherwise. */
+  /** Replaces keys of the recorded cluster file. */
   readonly cluster?: Partial<Cluster>;
   readonly selection?: Selection;
-  /** Each gets the response as those before it left it. */
+  /** They change the stored responses, and are applied in order. */
   readonly edits?: readonly Edit[];
 }
 
 export interface Rerun {
   readonly ctx: CheckContext;
-  /** By the id of the test case. */
+  /** The key is the id of the test case. */
   readonly results: ReadonlyMap<string, TestResult>;
-  /** What the checks asked for, in order, without the parts of brackets and series. */
+  /** The probes that the checks requested, in order, without nested ones. */
   readonly sent: readonly ProbeRequest[];
   readonly seen: Responses;
-  /** As the runner would have written it: for `judgeRecord` and `assess`. */
+  /** The record that the runner would have written, as input for `judgeRecord` and `assess`. */
   readonly record: RunRecord;
 }
 
 const MAX_ROUNDS = 250;
 
-/** Requests within a probe that have an observation of their own. */
+/** Returns the nested requests of a compound probe, which are recorded separately. */
 function partsOf(request: ProbeRequest): readonly ProbeRequest[] {
   if (request.kind === 'bracket') return request.stimuli;
   if (request.kind !== 'convergence') return [];
@@ -51,7 +51,7 @@ function partsOf(request: ProbeRequest): readonly ProbeRequest[] {
   return [...request.setup, ...changes, ...request.teardown, ...request.afterwards];
 }
 
-/** What checks are given in a run on the cluster of a record. */
+/** Returns the context that checks receive in a run on the cluster of a record. */
 export function contextOf({ started, decided }: RunRecord = healthy(), cluster: Partial<Cluster> = {}): CheckContext {
   const contract = contractOf(decided?.contract === 'playbook' ? 'playbook' : 'aisbf-0.99', decided?.release ?? '', decided?.quirks);
   return { cluster: { ...started.cluster, ...cluster }, contract, seed: started.seed };
@@ -62,8 +62,8 @@ const fail = (error: unknown): never => {
 };
 
 /**
- * Runs checks against a stored record instead of a cluster. A probe gets what the record holds of it, or of one that it repeats; else it was
- * not sent. Then come the edits.
+ * Runs checks against a stored run record instead of a cluster. Each probe gets its stored response, or that of the probe that it repeats;
+ * otherwise it counts as not sent. The edits are then applied to the response.
  */
 export function rerun({ record = healthy(), checks = allChecks, cluster, selection, edits = [] }: RerunOptions = {}): Rerun {
   const ctx = contextOf(record, cluster);
@@ -72,7 +72,7 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
   const seen: Responses = { get: (key) => byKey.get(key), all: () => byKey.values() };
   const startedMs = Date.parse(record.started.at);
   let [round, nowMs] = [0, 0];
-  const put = (question: ProbeRequest, sentMs: number): void => {
+  const storeResponse = (question: ProbeRequest, sentMs: number): void => {
     const atMs = sentMs + ('pauseMs' in question ? (question.pauseMs ?? 0) : 0);
     const found = stored.same(question) ?? { ...(stored.alike(question) ?? notSent(question)), atMs };
     let edited: Observation = { ...found, question, round };
@@ -80,8 +80,8 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
     byKey.set(question.key, { ...edited, at: new Date(startedMs + edited.atMs).toISOString() });
     nowMs = Math.max(nowMs, edited.atMs + edited.durationMs);
   };
-  // The requests that decided the contract: checks read them too.
-  for (const { question } of record.observations.filter((one) => one.round === 0)) put(question, 0);
+  // Round 0 holds the requests that detected the AISBF release. Checks read them too.
+  for (const { question } of record.observations.filter((one) => one.round === 0)) storeResponse(question, 0);
   const drive = new Drive();
   function* judge(check: Check, testCase: TestCase): Judging<void> {
     results.set(caseId(testCase), yield* judgeCase(check, testCase, ctx));
@@ -96,7 +96,7 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
       if (byKey.has(request.key)) continue;
       sent.push(request);
       const parts = partsOf(request).filter((part) => !byKey.has(part.key) && (request.kind === 'bracket' || stored.same(part)));
-      for (const one of [...parts, request]) put(one, sentMs);
+      for (const one of [...parts, request]) storeResponse(one, sentMs);
     }
   }
   const { repeated: _, ended, ...events } = record;
@@ -111,7 +111,7 @@ export function rerun({ record = healthy(), checks = allChecks, cluster, selecti
   return { ctx, results, sent, seen, record: written };
 }
 
-/** The results that are neither passes nor without effect, as `test case: status code`. */
+/** Lists the results that are neither passed nor not applicable, as `test case: status code`. */
 export const oddities = ({ results }: Rerun): readonly string[] =>
   [...results]
     .filter(([, { status }]) => status !== 'pass' && status !== 'not-applicable')

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../src/record/events.js';
 
 const modelOf = (body: unknown): unknown => (typeof body === 'object' && body !== null && 'model' in body ? body.model : undefined);
 
-/** What a probe has in common with its repetitions: all but its number, its prompt and its time. */
+/** Returns the fields that a probe shares with its repetitions: all except its number, prompt and time. */
 function likenessOf(request: ProbeRequest): unknown {
   switch (request.kind) {
     case 'http': {
@@ -25,11 +25,11 @@ function likenessOf(request: ProbeRequest): unknown {
   }
 }
 
-/** What a record holds of a probe. */
+/** Looks up the response to a probe in a stored run record. */
 export interface StoredResponses {
-  /** The probe itself. */
+  /** Finds exactly this probe. */
   same(request: ProbeRequest): Observation | undefined;
-  /** The last one that it would repeat: a check asks again after a failure, which a healthy run never had to. */
+  /** Finds the last probe that this one repeats. Checks retry after a failure, and the record of a healthy run has no such retries. */
   alike(request: ProbeRequest): Observation | undefined;
 }
 

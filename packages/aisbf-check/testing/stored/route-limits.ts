@@ -5,27 +5,27 @@ import { type Edit, http, instead } from './edits.js';
 import { healthy } from './records.js';
 import type { Red } from './reds.js';
 
-/** The direct chat that limits are held against. */
+/** The id of the test case on which the limits are tested: a direct chat with the provider alpha on aisbf-3. */
 export const DIRECT = 'aisbf-3/ops/direct-alpha/direct/-';
 
-/** The healthy lab with that limit on every route. */
+/** Returns the routes of the stored healthy run, each with this limit. */
 export const limited = (limit: Partial<Expectation>): Partial<Cluster> => ({
   routes: healthy().started.cluster.routes.map((route) => ({ ...route, expect: { status: 200, ...limit } })),
 });
 
-interface Beyond {
+interface LimitViolation {
   readonly code: TestResult['code'];
-  /** Gives every chat the time or the cost that `data` names. */
+  /** Gives every chat the latency or the cost that `data` names. */
   readonly measured: Edit;
-  /** So low that every response is beyond it, and so high that none is. */
+  /** Every response exceeds the `tight` limit, and none exceeds the `wide` one. */
   readonly tight: Partial<Expectation>;
   readonly wide: Partial<Expectation>;
-  /** What is said of a direct chat beyond the limit. */
+  /** The expected result data for a direct chat that exceeds the limit. */
   readonly data: Red['data'];
 }
 
-/** How a limit on chats is broken, and what it cannot be held against: chats that fail are for route-matrix to judge. */
-export const limitReds = ({ code, measured, tight, wide, data }: Beyond): readonly Red[] => [
+/** Returns the test cases that the checks `latency` and `cost` share. An exceeded limit fails. A failed chat is skipped, because `route-matrix` reports it. */
+export const limitReds = ({ code, measured, tight, wide, data }: LimitViolation): readonly Red[] => [
   {
     fault: 'a response beyond the limit',
     cell: DIRECT,

@@ -1,13 +1,13 @@
 import type { Observation, Outcome, Response, Row } from '../../src/model/observation.js';
 import type { Edit, Where } from './edits.js';
 
-/** What a statement returns: these rows, and how many it changed. */
+/** Builds the outcome of an SQL statement that returns these rows and changes `affected` rows. */
 export const returning = (rows: readonly Row[], affected?: number): Outcome => ({
   kind: 'answered',
   answer: { kind: 'sql', rows, ...(affected === undefined ? {} : { affected }) },
 });
 
-/** The stored response to these probes, of whatever kind, becomes that; undefined: it stays. */
+/** Edits a stored run: rewrites the responses to the selected probes. A response stays unchanged if `change` returns undefined. */
 export const rewritten =
   (where: Where, change: (response: Response, stored: Observation) => Response | undefined): Edit =>
   (stored) => {
@@ -16,6 +16,6 @@ export const rewritten =
     return answer && { outcome: { kind: 'answered', answer } };
   };
 
-/** These statements return only some of their stored rows. */
+/** Filters the stored rows of the selected SQL statements. */
 export const keepingRows = (where: Where, isKept: (row: Row) => boolean): Edit =>
   rewritten(where, (response) => (response.kind === 'sql' ? { ...response, rows: response.rows.filter(isKept) } : undefined));

@@ -2,7 +2,7 @@ import { omit } from 'es-toolkit';
 import type { RunRecord } from '../../src/record/events.js';
 import { healthy } from './records.js';
 
-/** The healthy lab with a cluster file that lacks this key: `cluster` of a rerun can only replace keys. */
+/** Returns the stored healthy run with this key removed from its cluster file. The `cluster` option of `rerun` can only replace keys. */
 export function healthyWithout(key: 'mysql' | 'release'): RunRecord {
   const record = healthy();
   const { cluster } = record.started;

@@ -3,22 +3,22 @@ import type { RunView } from '../../src/judge/run-view.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';
 
-/** These test cases have that result; default status: fail. */
+/** Overrides the result of the test cases that `where` selects. The default status is `fail`. */
 export interface Given extends Partial<Pick<TestResult, 'status' | 'data' | 'evidence'>> {
   readonly where: (testCase: TestCase) => boolean;
   readonly code: string;
 }
 
 /**
- * A judged record in which some results are replaced; a later one wins. For functions of results as such: attribution, waivers, exit codes.
- * What a fault does to results is not written down this way: that takes a record of it, or edited responses.
+ * Replaces results in an evaluated run; the last matching override wins. Use it to test code that only reads results, such as waivers and exit codes.
+ * Do not simulate a fault with it: use a record of that fault, or edited responses.
  */
 export function withResults(view: RunView, given: readonly Given[]): RunView {
-  const cells = view.cells.map((one) => {
-    const { where, status = 'fail', data, ...result } = given.findLast((other) => other.where(one.cell)) ?? {};
-    if (where === undefined) return one;
+  const cells = view.cells.map((judged) => {
+    const { where, status = 'fail', data, ...result } = given.findLast((override) => override.where(judged.cell)) ?? {};
+    if (where === undefined) return judged;
     return withBasis(
-      { ...one, verdict: { ...one.verdict, ...result, status, reason: '', data: { ...one.verdict.data, ...data } } },
+      { ...judged, verdict: { ...judged.verdict, ...result, status, reason: '', data: { ...judged.verdict.data, ...data } } },
       view.seen,
     );
   });

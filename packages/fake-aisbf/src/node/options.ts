@@ -25,7 +25,7 @@ const known = Object.keys(SWITCHES).filter(isSwitch);
 const oneOf =
   (ids: readonly SwitchId[]) =>
   (id: string, before: readonly SwitchId[]): readonly SwitchId[] => {
-    if (!isSwitch(id) || !ids.includes(id)) throw new InvalidArgumentError(`known are ${ids.join(', ')}.`);
+    if (!isSwitch(id) || !ids.includes(id)) throw new InvalidArgumentError(`Please use one of ${ids.join(', ')}.`);
     return [...before, id];
   };
 

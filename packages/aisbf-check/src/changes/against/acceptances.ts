@@ -3,7 +3,7 @@ import type { DifferenceKey } from '../../model/configuration-snapshot.js';
 
 const KEY_FIELDS = ['topic', 'name', 'field', 'from', 'to'] as const;
 
-/** Equal only for the same change of the same thing, so that an acceptance does not cover a later change. */
+/** Identifies a difference between 2 clusters by its subject and both values, so that accepting it does not accept a later change too. */
 export const differenceId = (key: DifferenceKey): string => JSON.stringify(KEY_FIELDS.map((field) => key[field] ?? null));
 
 /** Reports remove control characters and break up `##[`, and editors replace typographic quotes. An escape survives all of that. */
@@ -12,7 +12,7 @@ const NEEDS_ESCAPE = /[^\x20-\x7e]|#(?=#\[)/g;
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(NEEDS_ESCAPE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** The entry of `acceptedDifferences` for one difference. */
+/** Returns the YAML line that accepts one difference under `acceptedDifferences` in the cluster file. */
 export function acceptLine(key: DifferenceKey): string {
   const fields = KEY_FIELDS.flatMap((field) => {
     const value = key[field];
@@ -21,7 +21,7 @@ export function acceptLine(key: DifferenceKey): string {
   return `  - { ${fields.join(', ')}, reason: "intended change" }`;
 }
 
-/** The lines to paste into a cluster file. They lack the key if the file has entries already, because YAML allows a key only once. */
+/** Returns the lines to paste into a cluster file. The key is omitted if the file has entries already, because YAML allows a key only once. */
 export function acceptLines(differences: readonly DifferenceKey[], { acceptedDifferences = [] }: Cluster): readonly string[] {
   if (differences.length === 0) return [];
   return [...(acceptedDifferences.length === 0 ? ['acceptedDifferences:'] : []), ...differences.map(acceptLine)];

@@ -56,7 +56,7 @@ describe('acceptances', () => {
     expect(unacceptedIn(compare(after, before, acceptLines))).toHaveLength(1);
   });
 
-  it('of a new rotation cover only its members of that day, also if they are too many to print', () => {
+  it('of a new rotation cover only the members that it had when it was accepted, also if they are too many to print', () => {
     const members = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`a/model-${index}`, '1']));
     const none = { topics: { rotations: onEveryNode({}) } };
     const lines = compare(none, rotation(members)).acceptLines;
@@ -189,7 +189,7 @@ describe('shared stores', () => {
   });
 });
 
-it('an endpoint shows no login, query or key in its path, but a change of the last two shows', () => {
+it('an endpoint shows no login, query or key in its path, but a changed query or key is detected', () => {
   const fieldsOf = (key: string, version: string) =>
     endpointFields(`https://me:hunter2@gateway.invalid/v1/${key}/openai?k=hunter3&v=${version}`);
   const fields = fieldsOf('9f8e7d6c5b4a39281706', '1');

@@ -8,12 +8,13 @@ import { gapsOf } from './gaps.js';
 import { storeSharing } from './shared-stores.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
-/** Blue and green often have one name, and so do all cluster files without a name. */
+/** Chooses the names for reports. Blue and green clusters often have the same name, as do all cluster files without `name`. */
 const labelsOf = ({ candidate, reference }: ComparedClusters): ClusterLabels =>
   candidate.cluster === reference.cluster
     ? { candidate: 'the candidate', reference: 'the reference' }
     : { candidate: candidate.cluster, reference: reference.cluster };
 
+/** Compares one topic, such as providers. If a cluster's full listing could not be read, only the names of the items are compared. */
 function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: ClusterLabels) {
   const isRead = (part: 'topics' | 'names'): boolean => [clusters.reference, clusters.candidate].every((cluster) => cluster[part][topic]);
   const part = isRead('topics') ? 'topics' : 'names';
@@ -40,7 +41,8 @@ function withStatus(
 }
 
 /**
- * Compares a candidate with its reference. It is a pure function of the run record.
+ * Compares the configuration of the cluster under test (the candidate) with that of another one (the reference), for `gate --against`.
+ * It sends nothing: both configurations come from the run record.
  * @param cluster the candidate's cluster file, with the differences that it accepts
  */
 export function compareClusters(clusters: ComparedClusters, cluster: Cluster): Comparison {

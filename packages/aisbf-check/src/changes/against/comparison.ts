@@ -1,5 +1,6 @@
 import type { AcceptedDifference, ComparedTopic, DifferenceKey } from '../../model/configuration-snapshot.js';
 
+/** A setting that differs between the cluster under test (the candidate) and the cluster that `gate --against` names (the reference). */
 export interface ConfigurationDifference extends DifferenceKey {
   /** The difference in one sentence. */
   readonly text: string;
@@ -13,18 +14,18 @@ export interface ConfigurationDifference extends DifferenceKey {
 export interface ComparisonGap {
   readonly topic: ComparedTopic | 'shared-database' | 'shared-prefixes';
   readonly reason: string;
-  /** `warning` gives the finding `comparison-incomplete`, and `inconclusive` the exit code 2. */
+  /** `warning` causes the finding `comparison-incomplete`. `inconclusive` causes exit code 2. */
   readonly effect: 'none' | 'warning' | 'inconclusive';
 }
 
 export interface SharedStore {
   readonly store: 'mysql' | 'redis';
   readonly text: string;
-  /** True if both clusters are of one environment. */
+  /** True if both clusters belong to the same environment. */
   readonly isAllowed: boolean;
 }
 
-/** The result of `gate --against`. It is part of the document, so fields are only ever added. */
+/** The result of `gate --against`. It is part of the JSON report, so fields may be added but never removed. */
 export interface Comparison {
   /** Reports use these names for the two clusters. */
   readonly candidate: string;

@@ -6,6 +6,7 @@ import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
+/** A setting that differs between the cluster under test (the candidate) and the cluster that it is compared with (the reference). */
 export interface FoundDifference extends DifferenceKey {
   readonly text: string;
   /** True if the nodes of one cluster disagree on it. */
@@ -16,7 +17,7 @@ const PRESENT = 'present';
 const ABSENT = 'absent';
 const MAX_SUMMARY_LENGTH = 200;
 
-/** The values that one cluster has for one thing, each with its sources. The key is undefined for sources that lack the thing. */
+/** Maps each value that one cluster has for a setting to its sources (nodes, or MySQL). Sources that lack the setting are under undefined. */
 type Variants = ReadonlyMap<string | undefined, readonly string[]>;
 
 /** One cluster's items of one name, and the sources that lack that name. */
@@ -44,7 +45,7 @@ function variantsOf({ items, lacking }: Side, valueIn: (item: ConfigurationItem)
   return variants;
 }
 
-/** A whole item as one value. An acceptance of a new rotation then covers only these members and weights. */
+/** Summarizes all fields of an item in one value, so that accepting a new rotation accepts only these members and weights. */
 function summaryOf({ values }: ConfigurationItem): string {
   const fields = Object.entries(values).map(([field, value]) => (value === '' ? field : `${field}=${value}`));
   const summary = fields.toSorted().join(', ') || PRESENT;
@@ -56,7 +57,7 @@ const fieldValue =
   ({ values }: ConfigurationItem): string | undefined =>
     Object.hasOwn(values, field) ? values[field] || PRESENT : undefined;
 
-/** The value in a {@link DifferenceKey}. It names no node, because node ids change from one deployment to the next. */
+/** Returns the value for a {@link DifferenceKey}. It names no node, because node ids change from one deployment to the next. */
 function keyValue(variants: Variants): string | undefined {
   const values = [...variants.keys()];
   if (values.length === 1) return values[0];
@@ -73,7 +74,7 @@ function subjectOf({ topic, name, field }: DifferenceKey): string {
   return field === undefined ? phrase(itemNoun, name) : phrase(fieldNoun, field, 'in', itemNoun, name);
 }
 
-/** States a difference from its key alone, which is enough where the nodes of each cluster agree. */
+/** Describes a difference from its key alone, which is enough if the nodes of each cluster agree. */
 export function differenceText(key: DifferenceKey, labels: ClusterLabels): string {
   const { from, to, field, topic } = key;
   const shown = (value: string): string => phrase(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
@@ -93,24 +94,29 @@ function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: V
   return `${subjectOf(key)}: ${sideText(candidate, labels.candidate)}, ${sideText(reference, labels.reference)}`;
 }
 
-function differenceOf(place: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): readonly FoundDifference[] {
+function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): readonly FoundDifference[] {
   const [from, to] = [keyValue(reference), keyValue(candidate)];
   // Two clusters whose nodes disagree in the same way are not known to be equal: each may serve another mix.
   const isInconsistent = reference.size > 1 || candidate.size > 1;
   if (from === to && !isInconsistent) return [];
-  const key = { ...place, ...omitUndefined({ from, to }) };
+  const key = { ...subject, ...omitUndefined({ from, to }) };
   return [
     { ...key, isInconsistent, text: isInconsistent ? inconsistencyText(key, reference, candidate, labels) : differenceText(key, labels) },
   ];
 }
 
-function itemDifferences(place: DifferenceKey, reference: Side, candidate: Side, labels: ClusterLabels): readonly FoundDifference[] {
+function itemDifferences(subject: DifferenceKey, reference: Side, candidate: Side, labels: ClusterLabels): readonly FoundDifference[] {
   if (reference.lacking.length > 0 || candidate.lacking.length > 0)
-    return differenceOf(place, variantsOf(reference, summaryOf), variantsOf(candidate, summaryOf), labels);
+    return differenceOf(subject, variantsOf(reference, summaryOf), variantsOf(candidate, summaryOf), labels);
   const fields = uniq([...reference.items, ...candidate.items].flatMap(({ values }) => Object.keys(values)));
   return fields.toSorted().flatMap((field) => {
     const valueIn = fieldValue(field);
-    return differenceOf(field === '' ? place : { ...place, field }, variantsOf(reference, valueIn), variantsOf(candidate, valueIn), labels);
+    return differenceOf(
+      field === '' ? subject : { ...subject, field },
+      variantsOf(reference, valueIn),
+      variantsOf(candidate, valueIn),
+      labels,
+    );
   });
 }
 

@@ -1,4 +1,4 @@
-/** The differences that any deployment may have. They are listed, and need no acceptance. */
+/** Recognizes differences between 2 clusters that any deployment may have. `gate --against` lists them, but does not fail for them. */
 
 import { intersection, isEqual } from 'es-toolkit';
 import { isBefore } from '../../contracts/supported-releases.js';
@@ -20,13 +20,13 @@ function isColumnOfNewerRelease({ from, to }: FoundDifference, { candidate, refe
   return to === undefined && runsNewerRelease(reference, candidate);
 }
 
-/** A release that cannot load a type of provider lists none of its models. They appear with the release that repairs it. */
+/** A release that cannot load a type of provider lists none of its models. They appear with the release that fixes this. */
 function isRepairedProvider({ name, field, from }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const isConfigured = reference.names.providers?.items.some((provider) => provider.name === name) === true;
   return field === undefined && from === undefined && isConfigured && runsNewerRelease(candidate, reference);
 }
 
-/** The providers that run on the nodes' own machines, each with its port. */
+/** Lists the providers with a loopback address, each with its port. */
 const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
   (topics.providers?.items ?? []).flatMap(({ name, values }) => {
     const port = loopbackEndpoint(values['endpoint'])?.port;
@@ -34,10 +34,10 @@ const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
   });
 
 /**
- * Two clusters on one machine need other ports for all of their local providers. If the clusters have a port in common, or a provider now shares
- * its port with other providers than before, then somebody has changed that provider.
+ * Two clusters on one machine need different ports for all of their local providers, so a different port is expected. It counts as a real change
+ * if the clusters have a port in common, or if the provider now shares its port with a different set of providers.
  */
-function isOwnLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
+function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, { candidate, reference }: Clusters): boolean {
   const [before, after] = [loopbackEndpoint(from), loopbackEndpoint(to)];
   if (field !== 'endpoint' || before === undefined || before.withoutPort !== after?.withoutPort) return false;
   const [inReference, inCandidate] = [loopbackProviders(reference), loopbackProviders(candidate)];
@@ -51,13 +51,13 @@ function isOwnLoopbackPort({ name, field, from, to }: FoundDifference, { candida
   return isEqual(providersAt(inReference, before.port), providersAt(inCandidate, after.port));
 }
 
-/** Says why a difference is expected. Returns undefined if it needs an acceptance. */
+/** Returns the reason why a difference is expected, or undefined if the user must accept it. */
 export function whyExpected(difference: FoundDifference, clusters: Clusters): string | undefined {
   const { topic, isInconsistent } = difference;
   if (topic === 'release') return 'a deployment may change the release';
   if (isInconsistent) return undefined;
   if (topic === 'schema' && isColumnOfNewerRelease(difference, clusters)) return 'a newer release may add columns';
   if (topic === 'models' && isRepairedProvider(difference, clusters)) return 'the older release lists no model of this provider';
-  if (topic === 'providers' && isOwnLoopbackPort(difference, clusters)) return 'each cluster has its own ports for local providers';
+  if (topic === 'providers' && differsOnlyInLoopbackPort(difference, clusters)) return 'each cluster has its own ports for local providers';
   return undefined;
 }

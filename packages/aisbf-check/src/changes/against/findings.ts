@@ -8,7 +8,7 @@ import { gapLines } from './gaps.js';
 
 const NO_TEST_CASES = { failed: 0, of: 0 };
 
-/** The findings of `gate --against`, the most severe first. */
+/** Turns the comparison of 2 clusters (`gate --against`) into findings, the most severe first. */
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
   const file = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;

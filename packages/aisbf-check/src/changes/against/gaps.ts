@@ -17,6 +17,7 @@ const DECLARATIONS = { global: 'global identity', mysql: 'mysql' } as const;
 const hasResponse = ({ topics, names }: ConfigurationSnapshot): boolean =>
   [...Object.values(names), topics.models, topics.release].some((reading) => reading !== undefined);
 
+/** Explains why a topic, such as providers, could not be read from a cluster, and decides how that affects the gate. */
 function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
   const { needs, isRequired } = TOPIC_RULES[topic];
   const isOneSided = other.topics[topic] !== undefined;
@@ -24,7 +25,7 @@ function unreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }:
     return { reason: `the cluster file of ${label} has no ${DECLARATIONS[needs]}`, effect: isOneSided ? 'warning' : 'none' };
   const effect = isRequired ? 'inconclusive' : isOneSided ? 'warning' : 'none';
   if (isRecord) return { reason: `the record of ${label} lacks the responses`, effect };
-  if (needs === 'mysql') return { reason: `nothing of it was read from the database of ${label}`, effect };
+  if (needs === 'mysql') return { reason: `could not be read from the database of ${label}`, effect };
   if (!hasResponse(snapshot)) return { reason: `no node of ${label} gave a valid response`, effect };
   return { reason: `no node of ${label} returned the listing${needs === 'global' ? ' for its global token' : ''}`, effect };
 }
@@ -42,7 +43,7 @@ function gapsOfCluster(topic: ComparedTopic, cluster: LabelledCluster): readonly
   return unread.length === 0 ? [] : [{ topic, reason: `not read on ${listed(unread)} of ${label}`, effect: 'warning' }];
 }
 
-/** Says what the comparison of a topic lacks. The result is empty only if both clusters were read in full. */
+/** Lists what `gate --against` could not compare of a topic, and why. The list is empty only if both clusters were read in full. */
 export function gapsOf(
   topic: ComparedTopic,
   { candidate, reference, sourceKind }: ComparedClusters,
@@ -54,7 +55,7 @@ export function gapsOf(
   ];
 }
 
-/** One line for each reason, with the topics that it applies to. */
+/** Returns one line for each reason, with the topics that it applies to. */
 export function gapLines(gaps: readonly ComparisonGap[]): readonly string[] {
   const topicsByReason = new Map<string, readonly string[]>();
   for (const { topic, reason } of gaps) topicsByReason.set(reason, [...(topicsByReason.get(reason) ?? []), topic]);

@@ -3,16 +3,16 @@ import { withoutDigests } from '../../model/redacted.js';
 import type { Values } from '../topic.js';
 import { withoutKeys } from '../topics/inventory.js';
 
-/** Stands for a text that must not be shown, and still differs if the text does. */
+/** Replaces a text that must not be shown with its hash, which can still be compared. */
 export const digestText = (text: string): string => `sha256:${digest(text)}`;
 
-/** Some gateways have a key in their path. It has at least 16 letters and digits in a row, or is a UUID. */
+/** Some gateways have an API key in their path. Such a key has at least 16 letters and digits in a row, or is a UUID. */
 const looksLikeKey = (segment: string): boolean =>
   /[a-z\d]{16}|[a-f\d]{8}(-[a-f\d]{4}){3}-/i.test(segment) && /\d|[a-z][A-Z]/.test(segment);
 
-/** The compared fields of a provider's endpoint. The login is dropped. The query and key-like path segments become digests. */
-export function endpointFields(listed: string): Values {
-  const endpoint = withoutDigests(listed);
+/** Prepares a provider's URL for comparison without exposing secrets: credentials are dropped, and the query and key-like segments are hashed. */
+export function endpointFields(listedUrl: string): Values {
+  const endpoint = withoutDigests(listedUrl);
   const [, origin = '', path = ''] = /^([^/]*\/\/[^/]*)?(.*)$/s.exec(withoutKeys(endpoint)) ?? [];
   const segments = path.split('/').map((segment) => (looksLikeKey(segment) ? digestText(segment) : segment));
   const query = /\?([^#]+)/.exec(endpoint)?.[1];

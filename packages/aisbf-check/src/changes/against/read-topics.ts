@@ -1,4 +1,7 @@
-/** Reads each compared topic from the responses of a run. Where `changes` has a topic for it, that one does the reading. */
+/**
+ * Reads the topics that `gate --against` compares (providers, rotations, users, ...) from the responses of a run.
+ * It reuses the readers of the `changes` command where they exist. A sighting holds the values that a run saw on one component.
+ */
 
 import { mapKeys, omit } from 'es-toolkit';
 import type { EndpointId } from '../../contracts/contract.js';
@@ -11,7 +14,7 @@ import { MYSQL, node, type Sighting, setOf, type Values } from '../topic.js';
 import { allTopics } from '../topics/registry.js';
 import { endpointFields } from './provider-endpoint.js';
 
-/** The items of a topic, and every source that was read. A source without items has an empty listing. */
+/** The items of a topic, and every source (a node, or MySQL) that was read. A source without items returned an empty listing. */
 export interface RawReading {
   readonly sources: readonly string[];
   readonly sightings: readonly Sighting[];
@@ -94,7 +97,7 @@ function readSchema(view: RunView): RawReading {
   );
 }
 
-/** `/version` shows it best, because a sidecar may respond to `/health` without a token. */
+/** Tests `/version` without a token. `/health` would be unreliable, because a sidecar may serve it without authentication. */
 function readAuthentication(view: RunView): RawReading {
   const { path, schema } = view.ctx.contract.endpoints.version;
   return fromSightings(
@@ -143,6 +146,7 @@ export const TOPIC_READERS: Readonly<Record<ComparedTopic, Reader>> = {
   'user-configuration': readUsers('user-configuration', userConfiguration),
 };
 
+/** Reads only the names of the items. This is the fallback if the full listings are not available, as without a global token. */
 const readNames =
   (kind: string): Reader =>
   (view) => {

@@ -12,7 +12,7 @@ const NOTHING_SHARED: StoreSharing = { shared: [], gaps: [] };
 const isOneEnvironment = ({ candidate, reference }: ComparedClusters): boolean =>
   candidate.environment.toLowerCase() === reference.environment.toLowerCase();
 
-/** A clone may keep the UUID and host name of its origin. But two servers that ran at once and started at different times are not one. */
+/** A cloned MySQL server may keep the UUID and host name of its origin. Different start times while both were running prove that there are 2. */
 function ranSideBySide(snapshots: readonly ConfigurationSnapshot[]): boolean {
   const [first, second] = snapshots.map(({ database }) => database?.startedAt);
   if (first === undefined || second === undefined || Math.abs(first - second) <= MAX_DRIFT_SECONDS) return false;
@@ -51,11 +51,11 @@ function prefixSharing(clusters: ComparedClusters, labels: ClusterLabels): Store
   if (ours.server.runId === theirs.server.runId)
     return { shared: [{ store: 'redis', text: `${overlap} in one Redis database`, isAllowed: isOneEnvironment(clusters) }], gaps: [] };
   if (clusters.sourceKind === 'cluster-file') return NOTHING_SHARED;
-  const reason = `${overlap}, and a record cannot tell another Redis from one that has restarted`;
+  const reason = `${overlap}, and a record does not show whether this is another Redis or the same one after a restart`;
   return { shared: [], gaps: [{ topic: 'shared-prefixes', reason, effect: 'none' }] };
 }
 
-/** Finds the stores that both clusters use. Clusters of one environment may share them, so an unknown store is no gap there. */
+/** Finds the MySQL database and Redis prefixes that both clusters use. Within one environment sharing is allowed, so unidentified stores are not reported. */
 export function storeSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {
   const results = [databaseSharing(clusters, labels), prefixSharing(clusters, labels)];
   return {

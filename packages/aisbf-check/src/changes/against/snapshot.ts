@@ -20,7 +20,7 @@ import { infoOf, variablesOf } from '../topics/stores.js';
 import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';
 
 /** Stores an item once for all sources that agree on it, so that a snapshot does not grow with the number of nodes. */
-function merged({ sources, sightings }: RawReading): TopicReading {
+function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   const groups = groupBy(sightings.map(comparable), ({ name = '', values }) => stringify([name, values]));
   const items = Object.values(groups).map((group) => ({
     name: group[0]?.name ?? '',
@@ -34,7 +34,7 @@ function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record
   return Object.fromEntries(
     COMPARED_TOPICS.flatMap((topic) => {
       const reading = readers[topic]?.(view);
-      return reading === undefined || reading.sources.length === 0 ? [] : [[topic, merged(reading)]];
+      return reading === undefined || reading.sources.length === 0 ? [] : [[topic, mergeEqualItems(reading)]];
     }),
   );
 }
@@ -63,7 +63,7 @@ function redisOf(view: RunView): RedisUse | undefined {
   };
 }
 
-/** The configuration that a run saw of its cluster. */
+/** Extracts a cluster's configuration from the responses of a run, so that `gate --against` can compare it with another cluster. */
 export function snapshotOf(view: RunView): ConfigurationSnapshot {
   const { cluster } = view.ctx;
   const [database, redis] = [databaseOf(view), redisOf(view)];

@@ -1,11 +1,11 @@
-/** What MySQL holds of the declared identities. Other users sign up and edit their routes all day: that is traffic. */
+/** Detects changes between runs in what MySQL stores about the declared identities. Other users are ignored, because they change all the time. */
 
 import { mapValues } from 'es-toolkit';
 import { ownerRequest } from '../../checks/scenarios/token-owner.js';
 import { inventoryOf, rowsOf } from '../sources.js';
 import { byFields, bySet, bySingle, identity, provider, route, setOf, single, type Topic } from '../topic.js';
 
-const rows: Topic = {
+const tokenOwners: Topic = {
   id: 'identity',
   read: (view) =>
     view.ctx.cluster.identities.flatMap((declared) => {
@@ -32,10 +32,10 @@ const tiers: Topic = {
   compare: bySingle((now, was) => ({ says: `has tier ${now} (was ${was})` })),
 };
 
-/** Canary rows of a run that is under way beside this one. */
+/** Canary rows are temporary test rows, here from a concurrent run of this tool. */
 const isCanary = (id: string): boolean => id.startsWith('aisbf-check-');
 
-const own: Topic = {
+const userConfiguration: Topic = {
   id: 'user-configuration',
   read: (view) =>
     ['provider', 'rotation', 'autoselect'].flatMap((name) => {
@@ -43,7 +43,7 @@ const own: Topic = {
       return view.ctx.cluster.identities.flatMap(({ id, username }) => {
         if (all === undefined || username === undefined) return [];
         const ids = all.filter((row) => row['username'] === username).map((row) => String(row[`${name}_id`]));
-        // Under the username: another one in the cluster file is another user's list.
+        // The name includes the username, so that lists of different users are not compared after the cluster file changes.
         return { component: identity(id), name: `${name} ${username}`, values: setOf(ids.filter((one) => !isCanary(one))) };
       });
     }),
@@ -53,11 +53,11 @@ const own: Topic = {
   ),
 };
 
-const declared: Topic = {
+const declaredIdentities: Topic = {
   id: 'declared-identity',
   read: ({ ctx }) =>
     ctx.cluster.identities.flatMap(({ id, kind, username }) => single(identity(id), kind === 'user' ? `user ${username}` : kind)),
   compare: bySingle((now, was) => ({ says: `is ${now} in the cluster file (was ${was})` })),
 };
 
-export const identityTopics = [rows, tiers, own, declared];
+export const identityTopics = [tokenOwners, tiers, userConfiguration, declaredIdentities];

@@ -1,11 +1,11 @@
-/** What each node says that it runs and offers. */
+/** Detects changes between runs in each node's release, providers, rotations, autoselects and models. Each topic reads and compares one of them. */
 
 import { groupBy, mapValues } from 'es-toolkit';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
 import { exchangesOf, listingsOf } from '../sources.js';
 import { byFields, bySet, bySingle, differingEntries, type Entry, node, provider, route, setOf, single, type Topic } from '../topic.js';
 
-const ownerOf = (model: string): string => model.split('/')[0] ?? model;
+const providerOfModel = (model: string): string => model.split('/')[0] ?? model;
 
 const release: Topic = {
   id: 'release',
@@ -13,7 +13,7 @@ const release: Topic = {
   compare: bySingle((now, was) => ({ says: `runs ${now} (was ${was})` })),
 };
 
-/** The root page has the names, for a run without a global token; the listings have them where that page is closed. */
+/** Reads the names from the root page, which needs no global token. The listings are the fallback if a node blocks that page. */
 const names: Topic = {
   id: 'inventory',
   read(view) {
@@ -38,7 +38,7 @@ const names: Topic = {
   ),
 };
 
-function memberWords({ key, was, now }: Entry): string {
+function describeMemberChange({ key, was, now }: Entry): string {
   if (now === undefined) return `no longer has ${key}`;
   return was === undefined ? `now has ${key}` : `gives ${key} weight ${now} (was ${was})`;
 }
@@ -63,10 +63,10 @@ const rotations: Topic = {
     ),
   compare: (was, now, name) =>
     differingEntries(was, now).map((entry) => ({
-      says: `${memberWords(entry)} in rotation`,
+      says: `${describeMemberChange(entry)} in rotation`,
       item: name,
-      // The other members get what this one no longer gets.
-      touches: [route(name), ...[entry.key, ...Object.keys(now)].map((model) => provider(ownerOf(model)))],
+      // A change of one member shifts traffic to or from all the others.
+      touches: [route(name), ...[entry.key, ...Object.keys(now)].map((model) => provider(providerOfModel(model)))],
     })),
 };
 
@@ -81,10 +81,14 @@ const autoselects: Topic = {
       })),
     ),
   compare: (was, now, name) =>
-    differingEntries(was, now).map((entry) => ({ says: `${memberWords(entry)} in autoselect`, item: name, touches: [route(name)] })),
+    differingEntries(was, now).map((entry) => ({
+      says: `${describeMemberChange(entry)} in autoselect`,
+      item: name,
+      touches: [route(name)],
+    })),
 };
 
-/** Login and query of an endpoint may hold a key. */
+/** Removes the credentials and the query from a URL, because they may hold an API key. */
 export const withoutKeys = (endpoint: string): string => endpoint.replace(/\/\/[^/]*@/, '//').replace(/[?#].*/s, '');
 
 const providers: Topic = {
@@ -101,22 +105,23 @@ const providers: Topic = {
     byFields(was, now).map((one) => ({ ...one, says: `calls provider ${name} with`, touches: [provider(name)] })),
 };
 
-/** By provider: a node that has not fetched a provider's list yet shows none of its models, which is no change. */
+/** Models are compared per provider. A node lists no model of a provider until it has fetched that provider's list, and that is not a change. */
 const models: Topic = {
   id: 'models',
   read: (view) =>
     listingsOf(view, 'models').flatMap(({ component, json }) => {
       const { contract } = view.ctx;
       const ids = contract.modelIdsOf(json).filter((id) => contract.parseModel(id)?.kind === 'provider');
-      return Object.entries(groupBy(ids, (id) => `${ownerOf(id)}/`)).map(([name, own]) => ({ component, name, values: setOf(own) }));
+      const idsByProvider = groupBy(ids, (id) => `${providerOfModel(id)}/`);
+      return Object.entries(idsByProvider).map(([name, modelIds]) => ({ component, name, values: setOf(modelIds) }));
     }),
   compare: bySet(
     () => 'model',
-    (id) => [provider(ownerOf(id))],
+    (id) => [provider(providerOfModel(id))],
   ),
 };
 
-const USE: Readonly<Record<string, string>> = {
+const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
   completed: 'again uses provider',
   'upstream-failed': 'no longer gets completions from provider',
   'in-cooldown': 'has a cooldown on provider',
@@ -129,9 +134,9 @@ const providerUse: Topic = {
     exchangesOf(view).flatMap(({ request: { to, chat, factors }, reading }) => {
       if (to.kind !== 'node' || chat?.kind !== 'direct' || factors.provider === undefined) return [];
       const { code } = reading.meaning;
-      return code in USE ? single(node(to.id), code, factors.provider) : [];
+      return code in TEXT_BY_CHAT_RESULT ? single(node(to.id), code, factors.provider) : [];
     }),
-  compare: bySingle((now, _, name) => ({ says: USE[now] ?? now, item: name, touches: [provider(name)] })),
+  compare: bySingle((now, _, name) => ({ says: TEXT_BY_CHAT_RESULT[now] ?? now, item: name, touches: [provider(name)] })),
 };
 
 export const inventoryTopics = [release, names, rotations, autoselects, providers, models, providerUse];

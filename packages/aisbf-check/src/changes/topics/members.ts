@@ -1,4 +1,4 @@
-/** Which components there are, and how they are reached. */
+/** Detects changes between runs in which components exist, whether they respond, and how they are reached. Each topic reads and compares one property. */
 
 import { countBy, mapValues, sumBy } from 'es-toolkit';
 import { addressOf } from '../../cluster-file/addresses.js';
@@ -19,17 +19,17 @@ import {
   type Values,
 } from '../topic.js';
 
-function declaredWords({ was, now }: Entry): string {
+function describeDeclarationChange({ was, now }: Entry): string {
   if (now === undefined) return 'is no longer in the cluster file';
   return was === undefined ? 'is new in the cluster file' : `is ${now} in the cluster file (was ${was})`;
 }
 
-/** More nodes with a new address share one line: pods get one at every rollout. */
+/** If more nodes than this have a new address, they share one line. Pods get a new address at every rollout. */
 const MAX_ADDRESSES = 2;
 
 const hasMoved = ({ was, now }: Entry): boolean => was !== undefined && now !== undefined;
 
-const declared: Topic = {
+const declaredNodes: Topic = {
   id: 'nodes',
   read: ({ ctx }) => [
     { component: EVERYTHING, values: Object.fromEntries(ctx.cluster.nodes.map(({ id, url }) => [id, `at ${addressOf(url)}`])) },
@@ -39,12 +39,12 @@ const declared: Topic = {
     const isFolded = entries.filter(hasMoved).length > MAX_ADDRESSES;
     return entries.map((entry) => ({
       component: node(entry.key),
-      says: isFolded && hasMoved(entry) ? 'has another address in the cluster file' : declaredWords(entry),
+      says: isFolded && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
     }));
   },
 };
 
-const SILENT: readonly ErrorClass[] = [
+const UNREACHABLE_ERRORS: readonly ErrorClass[] = [
   'refused',
   'reset',
   'closed',
@@ -56,26 +56,29 @@ const SILENT: readonly ErrorClass[] = [
   'store-timeout',
 ];
 
-const PRESENCE: Values = {
+const TEXT_BY_PRESENCE: Values = {
   up: 'responds again',
   down: 'no longer responds',
   interrupted: 'refused connections for a part of the run, as in a restart',
 };
 
 function presenceIn(probes: readonly Observation[]): string | undefined {
-  const lost = probes.flatMap(({ outcome }) => (outcome.kind === 'unanswered' ? outcome.class : []));
-  if (lost.length < probes.length) return lost.includes('refused') ? 'interrupted' : 'up';
-  return lost.length > 0 && lost.every((why) => SILENT.includes(why)) ? 'down' : undefined;
+  const errors = probes.flatMap(({ outcome }) => (outcome.kind === 'unanswered' ? outcome.class : []));
+  if (errors.length < probes.length) return errors.includes('refused') ? 'interrupted' : 'up';
+  return errors.length > 0 && errors.every((error) => UNREACHABLE_ERRORS.includes(error)) ? 'down' : undefined;
 }
 
 const presence: Topic = {
   id: 'presence',
   read: (view) =>
     probesBy(view, targetOf).flatMap(({ component, probes }) => single(component, presenceIn(probes.filter((probe) => !isWatch(probe))))),
-  compare: bySingle((now) => ({ says: PRESENCE[now] ?? now })),
+  compare: bySingle((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
 };
 
-/** Nodes report neither start time nor process id. But each process lists the methods of a route in an order of its own, one of 120. */
+/**
+ * Detects restarts. Nodes report neither a start time nor a process id, but each process lists the methods in its `Allow` header
+ * in one of 120 orders, which serves as a fingerprint.
+ */
 export const processes: Topic = {
   id: 'process',
   read: (view) =>
@@ -87,7 +90,7 @@ export const processes: Topic = {
   compare: () => [{ says: 'restarted, or another process has its address' }],
 };
 
-/** A canary with one request in 200 is in some runs and not in others. */
+/** An upstream with 1 request in 200, such as a canary, appears in only some runs. A change is reported only if chance is less likely than this. */
 const MAX_CHANCE = 0.0005;
 
 const totalOf = (counts: Values): number => sumBy(Object.values(counts), Number);
@@ -96,23 +99,15 @@ const upstreams: Topic = {
   id: 'upstreams',
   read(view) {
     const served = exchangesOf(view).flatMap(({ request, http }) => (request.to.kind === 'balancer' ? (http?.servedBy ?? []) : []));
-    return served.length === 0
-      ? []
-      : [
-          {
-            component: BALANCER,
-            values: mapValues(
-              countBy(served, (one) => one.node ?? one.raw),
-              String,
-            ),
-          },
-        ];
+    if (served.length === 0) return [];
+    const requestsByUpstream = countBy(served, (upstream) => upstream.node ?? upstream.raw);
+    return [{ component: BALANCER, values: mapValues(requestsByUpstream, String) }];
   },
   compare(before, after) {
     const [totalBefore, total] = [totalOf(before), totalOf(after)];
     return differingEntries(before, after).flatMap(({ key, was, now }) => {
       if (was !== undefined && now !== undefined) return [];
-      // That all of its requests fall into one of the two runs.
+      // This is the probability that all requests to this upstream fall into one of the 2 runs by chance.
       const chance = ((now === undefined ? totalBefore : total) / (totalBefore + total)) ** Number(was ?? now);
       const says = `${now === undefined ? 'no longer' : 'now'} sends requests to`;
       return chance < MAX_CHANCE
@@ -133,9 +128,9 @@ const certificates: Topic = {
     ...withoutTls(ctx.cluster),
     ...record.observations.flatMap(({ question, outcome }) => {
       const component = targetOf(question);
-      const [own] = outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer.chain : [];
-      if (component === undefined || own === undefined) return [];
-      return { component, values: { fingerprint: own.fingerprint, issuer: own.issuer, until: own.validTo.slice(0, 10) } };
+      const [leaf] = outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer.chain : [];
+      if (component === undefined || leaf === undefined) return [];
+      return { component, values: { fingerprint: leaf.fingerprint, issuer: leaf.issuer, until: leaf.validTo.slice(0, 10) } };
     }),
   ],
   compare(was, now) {
@@ -146,4 +141,4 @@ const certificates: Topic = {
   },
 };
 
-export const memberTopics = [declared, presence, upstreams, certificates];
+export const memberTopics = [declaredNodes, presence, upstreams, certificates];

@@ -6,7 +6,7 @@ import { settingTopics } from './settings.js';
 import { speed } from './speed.js';
 import { storeTopics } from './stores.js';
 
-/** Causes before their effects: a finding shows only its first changes. */
+/** All properties of a cluster that are compared between runs. Causes come before their effects, because a finding shows only its first changes. */
 export const allTopics: readonly Topic[] = [
   ...memberTopics,
   ...storeTopics,

@@ -1,15 +1,15 @@
-/** Settings that no node lists: checks prove them by their effect. */
+/** Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their effect. */
 
 import { casesOf, count, failedWith, passed, type ResultCode, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { BALANCER, bySingle, identity, MYSQL, node, REDIS, setting, single, type Topic } from '../topic.js';
 
-type Read = (result: JudgedCase, view: RunView) => string | undefined;
+type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
-/** One value for each node, from the results of one part of a check. */
+/** Builds a reader that takes one value for each node from the results of one part of a check. */
 const fromResults =
-  (check: string, part: string | undefined, valueIn: Read, nameIn?: Read): Topic['read'] =>
+  (check: string, part: string | undefined, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
     casesOf(view, check).flatMap((result) =>
       result.cell.node === undefined || result.cell.part !== part
@@ -17,21 +17,21 @@ const fromResults =
         : single(node(result.cell.node), valueIn(result, view), nameIn?.(result, view)),
     );
 
-/** Yes if it passed, no if it failed with one of these codes. Any other failure says nothing of the setting. */
+/** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
 const yesUnless =
-  (...codes: readonly ResultCode[]): Read =>
+  (...codes: readonly ResultCode[]): ReadValue =>
   (result) => {
     if (passed(result)) return 'yes';
     return failedWith(result, ...codes) ? 'no' : undefined;
   };
 
-const byYesOrNo = (words: string, ...touches: readonly Suspect[]) =>
+const compareYesOrNo = (words: string, ...touches: readonly Suspect[]) =>
   bySingle((now) => ({ says: `${now === 'yes' ? 'now' : 'no longer'} ${words}`, touches }));
 
 const database: Topic = {
   id: 'database-use',
   read: fromResults('shared-database', undefined, yesUnless('token-unknown', 'row-not-seen')),
-  compare: byYesOrNo('uses the shared database', MYSQL),
+  compare: compareYesOrNo('uses the shared database', MYSQL),
 };
 
 const prefix: Topic = {
@@ -47,7 +47,7 @@ const prefix: Topic = {
   })),
 };
 
-/** Redis gives the time that is left, and the entry may be this old when it is read. */
+/** Redis reports the remaining TTL, and an entry may be this old when it is read. Smaller differences are ignored. */
 const MAX_AGE_SECONDS = 60;
 
 const ttl: Topic = {
@@ -60,7 +60,7 @@ const ttl: Topic = {
   ),
 };
 
-/** So that nodes with one setting share a line. */
+/** Rounds up to 10 s, so that nodes with the same setting share one line. */
 const roughly = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 10;
 
 const neighbours: Topic = {
@@ -76,7 +76,7 @@ const neighbours: Topic = {
 const authentication: Topic = {
   id: 'authentication',
   read: fromResults('identities', 'no-token', yesUnless('let-in')),
-  compare: byYesOrNo('requires a token', setting('auth.enabled')),
+  compare: compareYesOrNo('requires a token', setting('auth.enabled')),
 };
 
 const tokens: Topic = {
@@ -92,10 +92,10 @@ const tokens: Topic = {
 const sessions: Topic = {
   id: 'sessions',
   read: fromResults('dashboard-session', 'honoured', yesUnless('session-refused')),
-  compare: byYesOrNo('shares dashboard sessions with the other nodes'),
+  compare: compareYesOrNo('shares dashboard sessions with the other nodes'),
 };
 
-/** By the size that was sent: another one in the cluster file is another test. */
+/** The tested size is part of the name, so that results for different sizes are not compared. */
 const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
@@ -103,7 +103,7 @@ const requestSize: Topic = {
       const component = result.cell.node === undefined ? BALANCER : node(result.cell.node);
       return single(component, yesUnless('size-refused')(result, view), String(view.ctx.cluster.entry?.maxBodyBytes));
     }),
-  compare: byYesOrNo('accepts requests of the declared size'),
+  compare: compareYesOrNo('accepts requests of the declared size'),
 };
 
 export const settingTopics = [database, prefix, ttl, neighbours, authentication, tokens, sessions, requestSize];

@@ -10,8 +10,8 @@ const MIN_RESPONSES = 5;
 const MIN_FACTOR = 3;
 const MIN_SHIFT_MS = 200;
 
-/** Whose time a probe measures: that of a chat is its provider's. */
-function timedBy(request: ProbeRequest): Suspect | undefined {
+/** Returns the component whose latency a probe measures. For a chat, that is the provider. */
+function measuredComponent(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return targetOf(request);
   if (request.kind !== 'http') return undefined;
   if (request.method === 'GET') return targetOf(request);
@@ -25,49 +25,50 @@ function timeOf({ outcome }: Observation): number | undefined {
   return answer.kind === 'http' && answer.status === 200 ? answer.headersMs : undefined;
 }
 
-/** The time of a new connection, with its first response. */
+/** Returns the latency of a request on a new connection, including the time to connect. */
 function connectTimeOf(probe: Observation): number | undefined {
   const { question, outcome } = probe;
   if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') return outcome.answer.connectMs;
   return question.kind === 'http' && question.method === 'GET' && question.fresh === true ? timeOf(probe) : undefined;
 }
 
-/** By the prefix of their values, which histories store. The first that has shifted is told. */
+/** The prefix begins the names of the values, which histories store. Only the first measure that has changed is reported. */
 const MEASURES = [
   { prefix: '', timeOf, where: '' },
   { prefix: 'connect-', timeOf: connectTimeOf, where: ' on a new connection' },
 ] as const;
 
 function valuesOf(view: RunView, probes: readonly Observation[]): Values {
-  // A process that waits for a processor half of the time measures twice as much.
-  const running = 1 - (view.record.ended?.observer?.waitingShare ?? 0);
+  // Corrects for load on this machine: a process that waits for a CPU half of the time measures twice the latency.
+  const runningShare = 1 - (view.record.ended?.observer?.waitingShare ?? 0);
   const measured = MEASURES.flatMap(({ prefix, timeOf: measure }) => {
     const times = probes.flatMap((probe) => measure(probe) ?? []).toSorted((a, b) => a - b);
-    const at = (share: number, scale = 1): number => Math.round(scale * (times[Math.floor(share * times.length)] ?? 0));
-    const values = times.length < MIN_RESPONSES ? {} : { low: at(0.1, running), median: at(0.5), count: times.length };
+    const quantile = (share: number, scale = 1): number => Math.round(scale * (times[Math.floor(share * times.length)] ?? 0));
+    const values = times.length < MIN_RESPONSES ? {} : { low: quantile(0.1, runningShare), median: quantile(0.5), count: times.length };
     return Object.entries(values).map(([name, value]) => [`${prefix}${name}`, String(value)] as const);
   });
   return Object.fromEntries(measured);
 }
 
-/** A user's chat waits for MySQL several times, so beside a slow one it does not time its provider. */
-function timedIn(view: RunView): typeof timedBy {
+/** A user's chat makes several MySQL queries. If MySQL is slow, such chats are ignored, because they would not measure the provider. */
+function componentResolverFor(view: RunView): typeof measuredComponent {
   const statements = view.record.observations.filter(({ question }) => question.kind === 'sql');
   const mysql = valuesOf(view, statements);
-  if (!MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS)) return timedBy;
-  return (request) => (request.kind === 'http' && request.chat && needsLookUp(request, view.ctx.cluster) ? undefined : timedBy(request));
+  if (!MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS)) return measuredComponent;
+  return (request) =>
+    request.kind === 'http' && request.chat && needsLookUp(request, view.ctx.cluster) ? undefined : measuredComponent(request);
 }
 
-function isClearlySlower(one: Values, other: Values, prefix: string): boolean {
+function isClearlySlower(latencies: Values, other: Values, prefix: string): boolean {
   const median = Number(other[`${prefix}median`]);
-  return Number(one[`${prefix}low`]) > Math.max(MIN_FACTOR * median, median + MIN_SHIFT_MS);
+  return Number(latencies[`${prefix}low`]) > Math.max(MIN_FACTOR * median, median + MIN_SHIFT_MS);
 }
 
-/** A shift is clear if nine of ten responses of one run take several times the median of the other. */
+/** Detects a change in latency between 2 runs: 90% of the responses of one run take several times the median of the other. */
 export const speed: Topic = {
   id: 'speed',
   read: (view) =>
-    probesBy(view, timedIn(view))
+    probesBy(view, componentResolverFor(view))
       .map(({ component, probes }) => ({ component, values: valuesOf(view, probes) }))
       .filter(({ values }) => Object.keys(values).length > 0),
   compare(was, now) {

@@ -1,4 +1,4 @@
-/** What MySQL and Redis say of themselves. */
+/** Detects changes between runs in the settings, schema and uptime of MySQL and Redis. Each topic reads and compares one property. */
 
 import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/database-state/requests.js';
@@ -28,13 +28,13 @@ const RESTARTED = { says: 'restarted, or another server has its address' };
 export const variablesOf = ({ seen }: RunView, { key }: SqlRequest): Values =>
   Object.fromEntries((rowsOf(seen.get(key)) ?? []).map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 
-/** What Redis said last. */
+/** Returns the fields of the last INFO response of Redis. */
 export const infoOf = ({ record }: RunView): Values =>
   record.observations
     .map(({ outcome }) => (outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch?.said?.now : undefined))
-    .findLast((said) => said !== undefined) ?? {};
+    .findLast((info) => info !== undefined) ?? {};
 
-/** Settings and states; no counters. */
+/** Only settings and states are compared, because counters change all the time. */
 const REDIS_FIELDS = [
   'redis_version',
   'role',
@@ -76,7 +76,7 @@ const redisServer: Topic = {
   compare: () => [RESTARTED],
 };
 
-/** By table: another contract reads other tables. */
+/** Columns are compared per table, because the contract of another AISBF release reads other tables. */
 const columns: Topic = {
   id: 'schema',
   read: ({ record }) =>

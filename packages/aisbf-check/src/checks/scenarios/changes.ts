@@ -75,7 +75,8 @@ function* judgeMissedChange(
   const { status } = http;
   const evidence = [pollRequest.key];
   if (shows(pollRequest, observation.outcome, oldState)) {
-    if (lastMs < withinMs) return notEvaluated('withheld', 'it was not waited for', evidence, { because: 'interrupted' });
+    if (lastMs < withinMs)
+      return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
     const excuse = rules.excuse === undefined ? undefined : yield* rules.excuse(watcher);
     if (excuse !== undefined) return excuse;
     const reason = `${node} did not ${rules.shown[name] ?? `show ${name}`} within ${withinMs / 1000} s`;

@@ -31,7 +31,9 @@ export function answersFromEnv(env: Readonly<Record<string, string | undefined>>
   const nodes = nodesIn(readVariable('AISBF_CHECK_NODES') ?? '');
   if (nodes.length === 0) {
     const lines = INIT_VARIABLES.map(([name, description]) => `  ${name.padEnd(28)} ${description}`).join('\n');
-    throw new UsageError(`Failed to write a cluster file: AISBF_CHECK_NODES names no node. Please set it; known are:\n${lines}`);
+    throw new UsageError(
+      `Failed to write a cluster file: AISBF_CHECK_NODES names no node. Please set it. These variables are supported:\n${lines}`,
+    );
   }
   const [username, token] = [readVariable('AISBF_CHECK_USER'), nameIfSet('AISBF_CHECK_USER_TOKEN')];
   if ((username === undefined) !== (token === undefined)) {

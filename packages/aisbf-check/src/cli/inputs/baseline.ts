@@ -45,7 +45,7 @@ async function findLastGreenRun({ cluster, checks, known, narrowedTo }: Compared
   }
   const runKind = scope === '' ? 'whole run' : 'run';
   throw new UsageError(
-    `Failed to find a ${runKind} of ${cluster.name} that ended with 0: there is none among the newest records in reports. Please name a record (--baseline RECORD).`,
+    `Failed to find a ${runKind} of ${cluster.name} with exit code 0: there is none among the newest records in reports. Please name a record (--baseline RECORD).`,
   );
 }
 

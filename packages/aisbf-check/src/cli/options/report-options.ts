@@ -86,7 +86,10 @@ export function withReportOptions(command: Command): Command {
     .option('--timing', 'also show where the time went: totals and the critical path (--report timing)')
     .option('--all', 'the long report: every check, why any was skipped, every failed test with its command')
     .option('--summary <file>', 'write the report as Markdown too, the cause first (--report markdown=FILE)')
-    .option('--baseline <record>', 'fail only for findings that this earlier run does not have; last-green: the newest that ended with 0')
+    .option(
+      '--baseline <record>',
+      'fail only for findings that this earlier run does not have; last-green: the newest run with exit code 0',
+    )
     .addOption(
       new Option('--fail-on <severity>', 'lowest severity that makes the command exit 1').choices(['error', 'warning']).default('error'),
     );

@@ -13,7 +13,7 @@ export function replayCommand(io: Io): Command {
     .option('--test-case <ids>', 'only these test cases, as the report names them', list)
     .option('--node <ids>', 'only test cases of these nodes', list)
     .option('--vantage <name>', 'for a record of several vantage points: only what failed from this one; run the command there')
-    .addOption(new Option('--via <way>', 'only requests that went this way').choices(['direct', 'balancer']))
+    .addOption(new Option('--via <way>', 'only direct requests, or only those through the balancer').choices(['direct', 'balancer']))
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)')
     .option('--other-cluster', "replay on another cluster than the record's, such as a lab, or one that has moved")
     .option('--json', 'print one JSON document on stdout instead of text')

@@ -21,7 +21,7 @@ export interface Completion {
   readonly variables: Variables;
 }
 
-function parsed(text: string): { readonly json: unknown } | undefined {
+function tryParseJson(text: string): { readonly json: unknown } | undefined {
   try {
     return { json: parseJson(text) };
   } catch {
@@ -39,7 +39,7 @@ function describeAnswer({ http, meaning }: Completion): string {
 type ExpectedCall = Extract<Expected, { kind: 'toolCall' }>;
 
 function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: ExpectedCall, variables: Variables): Evaluation {
-  const json = parsed(call.arguments === '' ? '{}' : call.arguments);
+  const json = tryParseJson(call.arguments === '' ? '{}' : call.arguments);
   if (json === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
   for (const [template, matcher] of Object.entries(matchers)) {
     const expression = fillExpression(template, variables);
@@ -68,7 +68,7 @@ function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowe
   return undecided('the response does not name its provider, and no declared identity can list the members of this route');
 }
 
-/** Evaluates an expectation that only a chat can have. */
+/** Evaluates one of a spec's expectations that apply only to chats, such as `content` or `toolCall`. Returns undefined if it is met. */
 export function evaluateCompletion(completion: Completion, expected: Expected): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
   switch (expected.kind) {
@@ -77,7 +77,7 @@ export function evaluateCompletion(completion: Completion, expected: Expected): 
       return evaluation && { ...evaluation, received: describeAnswer(completion) };
     }
     case 'contentSchema': {
-      const answer = parsed(meaning.text ?? '');
+      const answer = tryParseJson(meaning.text ?? '');
       return answer === undefined
         ? mismatch('JSON content', describeAnswer(completion))
         : evaluateSchema('content', answer.json, expected.schema);

@@ -10,6 +10,6 @@ test.each([{ ids: ['b', 'a', 'B', 'é', 'a'] }, { ids: ['\u{1f600}', '\uffee', '
   },
 );
 
-test('what cannot be sorted is refused in the words of the library', () => {
+test('returns the error of the library for a value that cannot be sorted', () => {
   expect(applyExpression('sort(ids)', { ids: 'none' })).toEqual({ error: expect.stringContaining('sort') });
 });

@@ -5,7 +5,7 @@ import type { Json } from '../../model/test-result.js';
 
 const MAX_QUOTED = 200;
 
-/** Returns a value as JSON on one line. A long one is cut. */
+/** Returns a value as JSON on one line, truncated if it is long. */
 export function quote(value: Json): string {
   const text = JSON.stringify(value);
   return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text;
@@ -25,7 +25,7 @@ export function lengthOf(value: Json): number | undefined {
   return isJsonObject(value) ? Object.keys(value).length : undefined;
 }
 
-/** An object needs only the fields that the part names. Everything else must be equal. */
+/** Matches an object partially: it needs only the fields of `part`. Other values must be equal. */
 function hasFields(value: Json | undefined, part: Json): boolean {
   if (!isJsonObject(value) || !isJsonObject(part)) return isEqual(value, part);
   return Object.entries(part).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
@@ -40,8 +40,8 @@ function contains(value: Json, part: Json): boolean | undefined {
 const negate = (holds: boolean | undefined): boolean | undefined => (holds === undefined ? undefined : !holds);
 
 /**
- * Whether a value meets a matcher. The result is undefined if a condition does not apply to the type of the value. `not` keeps that,
- * so that `not: { contains: x }` cannot pass on a misspelt field.
+ * Tests a value against a matcher, which holds the conditions of an expectation in a spec. Returns undefined if a condition does not apply to
+ * the type of the value. `not` passes undefined through, so that `not: { contains: x }` cannot pass on a misspelt field.
  */
 export function meets(value: Json, matcher: Matcher): boolean | undefined {
   const { equals, matches, oneOf, min, max, length, type, not } = matcher;
@@ -61,7 +61,7 @@ export function meets(value: Json, matcher: Matcher): boolean | undefined {
   return results.includes(undefined) ? undefined : results.every(Boolean);
 }
 
-/** Whether a matcher compares with numbers. A header is text, and is read as a number for such a matcher. */
+/** Returns true if a matcher compares with numbers. A header is then converted from text to a number. */
 export const isNumeric = ({ equals, oneOf = [], min, max, type, not }: Matcher): boolean =>
   [equals, min, max, ...oneOf].some((value) => typeof value === 'number') || type === 'number' || (not !== undefined && isNumeric(not));
 

@@ -19,7 +19,7 @@ export interface Evaluated {
   readonly variables: Variables;
 }
 
-const TRUNCATED = undecided('the response is too long to be kept whole', 'body-truncated');
+const TRUNCATED = undecided('the response is too long to be recorded in full', 'body-truncated');
 
 const isTruncated = (response: Response): boolean => 'truncated' in response && response.truncated === true;
 
@@ -82,20 +82,23 @@ function evaluateBody(evaluated: Evaluated, expected: Expected): Evaluation {
   }
 }
 
-const ABOUT_THE_BODY: readonly Expected['kind'][] = ['json', 'body', 'rows', 'keys', 'ttl', 'schema', 'shippedSchema'];
+const BODY_EXPECTATIONS: readonly Expected['kind'][] = ['json', 'body', 'rows', 'keys', 'ttl', 'schema', 'shippedSchema'];
 
-/** A scan that stopped at its limit has seen some of the keys. More keys cannot undo that one exists, or that there are enough. */
+/** Returns true if a match on a truncated Redis scan also holds for the full scan. That is so only for `contains` and a minimum length. */
 function holdsForMoreKeys({ contains, length = {}, ...others }: Matcher): boolean {
   return Object.keys(others).length === 0 && Object.keys(length).every((condition) => condition === 'min');
 }
 
-/** Evaluates an expectation that applies to any response. Those of chats, `status` and `sameOnAllNodes` are evaluated elsewhere. */
+/**
+ * Evaluates one of a spec's expectations that apply to any response. Returns undefined if it is met.
+ * Chat expectations, `status` and `sameOnAllNodes` are evaluated elsewhere.
+ */
 export function evaluateResponse(evaluated: Evaluated, expected: Expected): Evaluation {
   const { response, durationMs, variables } = evaluated;
   if (expected.kind === 'maxLatencyMs') return evaluateTime('a response', durationMs, expected.limit);
   if (expected.kind === 'header' && response.kind === 'http')
     return evaluateHeader(response, expected.name, fillMatcher(expected.matcher, variables));
-  if (!ABOUT_THE_BODY.includes(expected.kind)) return undefined;
+  if (!BODY_EXPECTATIONS.includes(expected.kind)) return undefined;
   const evaluation = evaluateBody(evaluated, expected);
   if (!isTruncated(response)) return evaluation;
   if (expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher)) return undefined;

@@ -43,7 +43,7 @@ function incompleteResponse({ http, request, reading: { meaning } }: Responded):
   return request.chat.stream === true && !isStream ? mismatch('a stream', responseWords(http)) : undefined;
 }
 
-/** Evaluates `status` and `refused`. A step with neither must return 2xx. */
+/** Evaluates the `status` and `refused` expectations of a spec's step. A step with neither must return 2xx. Returns undefined if they are met. */
 export function evaluateStatus(step: SpecStep, exchange: Responded): StatusMismatch | undefined {
   const declared = step.expect.filter(({ kind }) => kind === 'status' || kind === 'refused');
   const assertions: readonly Assertion[] = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
@@ -55,7 +55,7 @@ export function evaluateStatus(step: SpecStep, exchange: Responded): StatusMisma
   return incomplete && { mismatch: incomplete, code: 'garbage', at: step.at };
 }
 
-/** Whether a step expects an error that a provider may have to make. */
+/** Returns true if a step expects a 5xx or 429 status, which may mean that a provider fails. */
 export const expectsProviderError = ({ expect }: SpecStep): boolean =>
   expect.some(
     (expected) => expected.kind === 'status' && expected.accepted.some((status) => String(status).startsWith('5') || status === 429),

@@ -3,10 +3,12 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { NOBODY, type SpecTargets, type StepTargets } from '../../model/spec.js';
 import type { Field } from './field.js';
 
+/* Reads the identities (`as`) and targets (`on`) that a spec names, and reports those that the cluster file does not declare. */
+
 const BALANCER = 'balancer';
 const MAX_LISTED_NAMES = 10;
 
-/** The nearest name, or else the first few names. */
+/** Suggests the most similar name, or else lists the first few names. */
 function suggest(written: string, names: readonly string[]): string {
   const listed = names.slice(0, MAX_LISTED_NAMES).join(', ');
   return didYouMean(written, names) || `; use one of ${listed}${names.length > MAX_LISTED_NAMES ? ', ...' : ''}`;
@@ -34,7 +36,7 @@ export function readIdentities(field: Field, cluster: Cluster): readonly string[
   return readNames(field, (name) => (known.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, known)}`));
 }
 
-/** Reads ids of nodes, `balancer` and keywords. A keyword in a list, such as `[nodes, balancer]`, is written out. */
+/** Reads ids of nodes, `balancer` and keywords. Within a list, such as `[nodes, balancer]`, `nodes` is expanded to their ids. */
 function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]): readonly string[] {
   const nodes = cluster.nodes.map(({ id }) => id);
   const known = [...keywords, 'nodes', BALANCER, ...nodes];
@@ -43,7 +45,7 @@ function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]
     if (name === BALANCER && cluster.entry === undefined) return 'the cluster file declares no balancer: add entry there';
     if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
     if (known.includes(name)) return undefined;
-    if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can say it`;
+    if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can use it`;
     return `no node has the id ${name}${suggest(name, known)}`;
   });
   return names.length > 1 ? [...new Set(names.flatMap((name) => (name === 'nodes' ? nodes : [name])))] : names;

@@ -25,7 +25,7 @@ it.each(Object.entries(shipped))('every key of the %s schema has a description',
 describe('the shipped JSON Schema of spec files', () => {
   const isValid = validatorOf(shipped.specs);
 
-  it('is the one that the loader reads by (npm run build writes it anew)', () => {
+  it('matches the schema of the loader (npm run build regenerates it)', () => {
     expect(shipped.specs).toMatchObject(specFileJsonSchema());
     expect(shipped.cluster.definitions).toMatchObject(specDefinitions());
   });
@@ -51,7 +51,7 @@ describe('the shipped JSON Schema of spec files', () => {
   ])('rejects %j', (spec) => expect(isValid([spec])).toBe(false));
 });
 
-it('the schema of the cluster file validates specs in place', () => {
+it('the schema of the cluster file validates inline specs', () => {
   const isValid = validatorOf(shipped.cluster);
   expect(isValid({ nodes: ['http://a'], specs: ['specs/', { name: 'a', request: 'GET /' }] })).toBe(true);
   expect(isValid({ nodes: ['http://a'], specs: [{ name: 'a', reqest: 'GET /' }] })).toBe(false);

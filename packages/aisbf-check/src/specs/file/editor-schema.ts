@@ -26,13 +26,13 @@ function allowingVariables(schema: Schema): Schema {
   return { ...schema, properties: Object.fromEntries(properties) };
 }
 
-/** Zod gives each converted schema a definition of "any JSON value". Editors need none, because an empty schema says the same. */
+/** Zod adds a definition of "any JSON value" to each converted schema. It is removed, because an empty schema means the same. */
 function convert(schema: z.ZodType): Schema {
   const { $schema: _draft, definitions: _anyJson, ...converted } = z.toJSONSchema(schema, { io: 'input', target: 'draft-7' });
   return JSON.parse(JSON.stringify(converted), (key, value) => (key === '$ref' && value.includes('__schema') ? undefined : value));
 }
 
-/** The definitions that a spec refers to. The cluster file's schema has them too, for specs in place. */
+/** Returns the definitions that a spec refers to. The cluster file's schema includes them too, for inline specs. */
 export const specDefinitions = (): Schema => ({
   spec: { ...allowingVariables(convert(specSchema)), ...ANCHOR_KEYS, required: ['name'] },
   step: allowingVariables(convert(stepSchema)),
@@ -50,7 +50,7 @@ export const specDefinitions = (): Schema => ({
   },
 });
 
-/** The JSON Schema of a spec file, with which editors complete and explain keys. The loader checks more than it can say. */
+/** Returns the JSON Schema of a spec file, which editors use to complete and explain keys. The loader checks more than a schema can express. */
 export const specFileJsonSchema = (): Schema => ({
   anyOf: [
     {

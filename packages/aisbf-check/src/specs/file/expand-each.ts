@@ -10,7 +10,10 @@ function checkNames(field: Field): void {
   }
 }
 
-/** The variables for each spec that `each` makes. A spec without `each` is made once, and one with an invalid `each` is not made. */
+/**
+ * Expands the `each` key of a parameterized spec into one set of variables per generated spec.
+ * Returns one empty set if there is no `each`, and no set if it is invalid.
+ */
 export function combinationsOf(each: Field): readonly Bindings[] {
   if (!each.exists) return [new Map()];
   const written = each.read(eachSchema);

@@ -12,11 +12,11 @@ function childOf(parent: unknown, key: string | number): unknown {
   return isMap(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined;
 }
 
-/** A value of a spec file that knows where it was written. Readers report a mistake on it and go on, so that all mistakes are found at once. */
+/** A value in a spec file, with its position. Parsers report an error on it and continue, so that the user sees all errors at once. */
 export class Field {
   /**
-   * @param value the value with the variables of `each` filled in; undefined if the key is missing
-   * @param written the value as it stands in the file
+   * @param value the value with the variables of `each` (the spec's parameters) filled in; undefined if the key is missing
+   * @param written the value as it is written in the file
    */
   constructor(
     readonly source: SpecSource,
@@ -50,12 +50,12 @@ export class Field {
     return new Field(this.source, [...this.path, writtenKey], childOf(this.value, key), childOf(this.written, writtenKey), this.bindings);
   }
 
-  /** This field if it exists, otherwise the fallback. */
+  /** Returns this field if it exists, otherwise the fallback. */
   or(fallback: Field): Field {
     return this.exists || !fallback.exists ? this : fallback;
   }
 
-  /** The same map without some of its keys. */
+  /** Returns the same map without some of its keys. */
   without(isDropped: (key: string) => boolean): Field {
     if (!isMap(this.value)) return this;
     const kept = Object.fromEntries(Object.entries(this.value).filter(([key]) => !isDropped(key)));
@@ -87,7 +87,7 @@ export class Field {
     return undefined;
   }
 
-  /** Reads a map whose keys are all optional. Invalid keys are reported and left out, and the valid ones are returned. */
+  /** Reads a map whose keys are all optional. Invalid keys are reported and dropped, and the valid ones are returned. */
   readValidKeys<T>(schema: z.ZodType<T>): T | undefined {
     const parsed = schema.safeParse(this.value);
     if (parsed.success) return parsed.data;

@@ -5,7 +5,7 @@ import { globSync, isDynamicPattern } from 'tinyglobby';
 /** A folder may hold JSON Schemas and uploads beside the specs, so only its YAML files count. */
 const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
 
-/** The path as messages and records show it: relative to the working directory, with forward slashes. */
+/** Returns the path as messages and records show it: relative to the working directory, with forward slashes. */
 export const displayPath = (path: string): string => relative(process.cwd(), path).replaceAll(sep, '/');
 
 function kindOf(path: string): 'folder' | 'file' | undefined {
@@ -17,7 +17,7 @@ function kindOf(path: string): 'folder' | 'file' | undefined {
   }
 }
 
-/** The absolute paths of the files that a folder, a file or a glob stands for, in alphabetical order. */
+/** Resolves one entry of the cluster file's `specs` key (a folder, file or glob) to absolute file paths, in alphabetical order. */
 export function filesOfEntry(entry: string, folder: string): readonly string[] {
   const pattern = entry.replaceAll('\\', '/');
   const path = resolve(folder, pattern);

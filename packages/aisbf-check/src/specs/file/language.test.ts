@@ -125,7 +125,7 @@ it.each([
   ['chat: { model: a/b, prompt: Hi }', 'as is missing'],
   [`${CHAT}, form: { a: b }`, 'does not apply to a chat step'],
   [`${CHAT}, expect: { maxFirstTokenMs: 5 }`, 'needs a stream'],
-])('%s is one mistake', (keys, message) => {
+])('%s gives exactly one error', (keys, message) => {
   expect(() => firstStep(keys)).toThrow(message);
   expect(() => firstStep(keys)).toThrow(': 1 problem.');
 });

@@ -12,7 +12,7 @@ const CLUSTER_FILE = fileURLToPath(new URL('../../../testing/specs/aisbf-check.y
 describe('the specs that a cluster file names', async () => {
   const { specs = [] } = await loadCluster(CLUSTER_FILE, SPEC_CLUSTER_ENV);
 
-  it('are loaded in the order of their files, with each written out', () => {
+  it('are loaded in the order of their files, with parameterized specs expanded', () => {
     expect(specs.map(({ name }) => name)).toEqual([
       'the support bot looks up the order',
       'embeddings keep their size',
@@ -101,7 +101,7 @@ describe('the key specs', () => {
     ]);
   });
 
-  it('leaves only files that look like specs to be mentioned by doctor', async () => {
+  it('lets doctor mention only unlisted files that look like specs', async () => {
     const workflow = '- name: build\n  steps: [{ run: make }]\n';
     const unnamed = await unnamedSpecFiles(project('specs: [specs/a.yaml, "!specs/b.yml"]', { ...files, 'ci.yaml': workflow }));
     expect(unnamed).toEqual([expect.stringMatching(/other\/d.yaml$/), expect.stringMatching(/specs\/team\/c.yaml$/)]);

@@ -25,7 +25,7 @@ function finish(collector: SpecCollector, file: string, warn: Warn): readonly Sp
 const isExclusion = (entry: unknown): entry is string => typeof entry === 'string' && entry.startsWith('!');
 
 /**
- * Loads what the `specs` key of a cluster file names: folders, files, globs and specs in place.
+ * Loads the specs (the user's own tests) that the `specs` key of a cluster file lists: folders, files, globs and inline specs.
  * @throws {ClusterFileError} with the mistakes of all files
  */
 export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: Cluster, warn: Warn): Promise<readonly Spec[]> {

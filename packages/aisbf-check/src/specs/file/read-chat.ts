@@ -7,7 +7,7 @@ import { variablesIn } from './variables.js';
 
 const KNOWN_FIELDS = Object.keys(chatSchema.shape);
 
-/** A field that nodes drop is still sent, because applications send it too. A misspelt or misplaced key is a mistake. */
+/** An unknown field gets a warning and is still sent, because applications send it too. A misspelt or misplaced key is an error. */
 function checkOtherField(field: Field, key: string): void {
   const guess = didYouMean(key, KNOWN_FIELDS);
   if (guess !== '') field.failKey(`unknown key${guess}`);
@@ -18,6 +18,7 @@ function checkOtherField(field: Field, key: string): void {
     );
 }
 
+/** Reads the `chat` key of a spec's step, and reports errors on the field. Returns undefined if there is no valid model. */
 export function readChat(chat: Field): ChatAction | undefined {
   const written = chat.readValidKeys(chatSchema);
   if (written === undefined) return undefined;

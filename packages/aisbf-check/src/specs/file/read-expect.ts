@@ -6,14 +6,14 @@ import { checkExpression, readExpressionMatchers, readListMatcher, readMatcher }
 import { readJsonSchema } from './referenced-files.js';
 import { expectSchema } from './spec-schema.js';
 
-/** The kinds of steps that differ in what can be expected of them. */
+/** The kinds of steps in a spec. Each kind allows different keys under `expect`. */
 export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
 
 const HTTP_KEYS = ['status', 'headers', 'json', 'body', 'schema', 'maxLatencyMs', 'sameOnAllNodes'];
-const ANSWER_KEYS = ['content', 'contentSchema', 'toolCall', 'finishReason', 'servedBy', 'maxFirstTokenMs', 'maxTokens'];
+const COMPLETION_KEYS = ['content', 'contentSchema', 'toolCall', 'finishReason', 'servedBy', 'maxFirstTokenMs', 'maxTokens'];
 
 const KEYS_BY_KIND: Readonly<Record<StepKind, readonly string[]>> = {
-  chat: [...HTTP_KEYS, ...ANSWER_KEYS, 'refused'],
+  chat: [...HTTP_KEYS, ...COMPLETION_KEYS, 'refused'],
   request: HTTP_KEYS,
   sql: ['rows', 'json', 'schema', 'maxLatencyMs'],
   'redis scan': ['keys', 'json', 'schema', 'maxLatencyMs'],
@@ -26,7 +26,7 @@ const statusPattern = (written: string | number): StatusPattern =>
 
 const listOf = <T>(value: T | T[] | undefined): readonly T[] => (Array.isArray(value) ? value : value === undefined ? [] : [value]);
 
-/** A header or an answer is always a text, but YAML reads `content: 4` as a number. */
+/** Reads a matcher for a header, body or completion. These are always text, but YAML reads `content: 4` as a number. */
 function readTextMatcher(field: Field): Matcher {
   const asText = <T>(value: T): T | string => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value);
   const convert = ({ equals, contains, oneOf, not, ...rest }: Matcher): Matcher => ({
@@ -89,7 +89,7 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
   return found.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
 }
 
-/** Headers and JMESPath expressions replace a default one by one. Other keys replace it as a whole. */
+/** Returns the key by which a step's assertion overrides a default. Headers and JMESPath expressions override individually, other keys as a whole. */
 function subjectOf(assertion: Assertion, key: string): string {
   if (assertion.kind === 'header') return `header ${assertion.name}`;
   return assertion.kind === 'json' ? `json ${assertion.expression}` : key;
@@ -102,21 +102,21 @@ export function readExpect(step: Field, kind: StepKind | undefined, defaults: Fi
   if (kind === undefined) return [];
   const isStream = step.get('chat').get('stream').value === true;
   const isRefusal = expect.get('refused').value === true;
-  const whyUnfit = (key: string): string | undefined => {
+  const whyNotApplicable = (key: string): string | undefined => {
     if (!KEYS_BY_KIND[kind].includes(key)) {
       const owners = Object.entries(KEYS_BY_KIND).flatMap(([owner, keys]) => (keys.includes(key) ? [owner] : []));
       return `applies to ${owners.join(' and ')} steps only; this ${kind} step can expect ${KEYS_BY_KIND[kind].join(', ')}`;
     }
-    if (isRefusal && ANSWER_KEYS.includes(key)) return 'a refused chat has no answer: remove this key, or refused';
+    if (isRefusal && COMPLETION_KEYS.includes(key)) return 'a refused chat has no completion: remove either this key or refused';
     return key === 'maxFirstTokenMs' && !isStream ? 'needs a stream: add stream: true to the chat' : undefined;
   };
   for (const key of expect.keys.filter((name) => Object.hasOwn(expectSchema.shape, name))) {
-    const reason = whyUnfit(key);
+    const reason = whyNotApplicable(key);
     if (reason !== undefined) expect.get(key).failKey(reason);
   }
   const replaced = new Set([...written.map(({ assertion, key }) => subjectOf(assertion, key)), ...(isRefusal ? ['status'] : [])]);
   const inherited = (defaults === undefined ? [] : readAssertions(defaults)).filter(
-    ({ assertion, key }) => whyUnfit(key) === undefined && !replaced.has(subjectOf(assertion, key)),
+    ({ assertion, key }) => whyNotApplicable(key) === undefined && !replaced.has(subjectOf(assertion, key)),
   );
   return [...written, ...inherited].map(({ assertion }) => assertion);
 }

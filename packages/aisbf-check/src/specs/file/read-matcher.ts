@@ -9,7 +9,7 @@ import { isMap, withStandIns } from './variables.js';
 
 const CONDITIONS = Object.keys(conditionsSchema.shape);
 
-/** Other test tools have these conditions. Whoever writes one of them does not mean a field of that name. */
+/** Other test tools have these conditions. Such a key is reported as an unknown condition instead of being compared as a field. */
 const FOREIGN_CONDITION =
   /^(\$\w+|eq|ne|neq|[gl]te?|[gl]e|in|is([A-Z]\w*)?|(greater|less)\w*|(starts|ends)_?with|regexp?|pattern|includes?|exists|empty|not_?(equals?|contains?|empty|null)|(min|max)(imum|length|items)|at(least|most)|(any|all)of|between|to(be|equal|have|contain|match)\w*)$/;
 
@@ -45,7 +45,7 @@ function checkPattern(field: Field, pattern: string): void {
 }
 
 /**
- * Reads a plain value or a map of conditions.
+ * Reads an expected value in a spec file: either a plain value, or a map of conditions such as `{ min: 1 }`.
  * @param subject the type of the tested value, if it is known. Only a value of unknown type can equal a map.
  */
 export function readMatcher(field: Field, subject?: JsonType): Matcher {

@@ -17,11 +17,11 @@ export const BODY_KEYS = ['json', 'form', 'multipart', 'body'] as const;
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x-api-key', 'api-key'];
 /** The HTTP client sets these, and rejects a request that brings its own. */
 const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
-/** A credential that says of itself that it is wrong is no secret. */
+/** A credential with one of these words is a deliberately wrong test value, not a secret. */
 const MADE_UP =
   /(^|[-_ .])(wrong|invalid|bad|bogus|fake|dummy|expired|revoked|unknown|nonsense|garbage|nope|not|no|made.?up)(token)?($|[-_ .])/i;
 
-/** Whether a header holds more than a scheme, the names of cookies, variables and a made-up value. */
+/** Returns true if a header may hold a real secret: anything besides an auth scheme, cookie names, variables and a made-up value. */
 function holdsCredential(value: string): boolean {
   const credentials = withStandIns(value, '\0')
     .replace(/^\s*(Bearer|Basic|Token)\b/i, '')
@@ -83,6 +83,7 @@ function readRequestLine(field: Field, line: string): Pick<RequestAction, 'metho
   return { method, path };
 }
 
+/** Reads a `request` step of a spec with its headers, query and body, and reports errors on the fields. */
 export function readRequest(
   step: Field,
   written: WrittenStep,

@@ -11,7 +11,7 @@ function shortFormOf(name: string, item: Field, expectations: Field): ShortForm 
   return { name, file: item.source.file, at: item.location, tags: [], severity: 'error', keys };
 }
 
-/** Finds where each route and consistency item stands in the cluster file. */
+/** Finds the position of each entry of `routes` and `consistency` in the cluster file. These entries are short forms, which are reported like specs. */
 export function readShortForms(clusterFile: string, yaml: YamlSource, { routes, consistency }: Cluster): readonly ShortForm[] {
   const root = new Field(new SpecSource(displayPath(clusterFile), yaml), [], yaml.value);
   return [

@@ -11,7 +11,7 @@ import { variablesIn } from './variables.js';
 const MAX_ATTEMPTS = 100;
 const MAX_NAME_LENGTH = 300;
 
-/** These keys describe one step, so they mean nothing beside `steps`. */
+/** These keys describe one step, so a spec that has `steps` must not have them at its top level. */
 const SINGLE_STEP_KEYS = Object.keys(stepSchema.shape).filter((key) => !['as', 'on', 'timeoutMs', 'cache'].includes(key));
 
 const EXPECT_ONLY_KEYS = Object.keys(expectSchema.shape).filter((key) => !Object.hasOwn(stepSchema.shape, key));
@@ -41,7 +41,7 @@ function readName(field: Field, written: string | undefined): string | undefined
 
 const isHttpStep = (step: Field): boolean => !step.get('sql').exists && !step.get('redis').exists;
 
-/** The `as` that decides the identities of the tests. A default applies only if some step needs it, so that it never multiplies tests for nothing. */
+/** Returns the `as` key that decides the identities of the tests. The default applies only if a step needs it, to avoid duplicate tests. */
 function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Defaults): Field {
   const needingIdentity = steps.filter((step) => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username'));
   const [first = spec] = needingIdentity;
@@ -49,7 +49,7 @@ function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Default
   return spec.get('as').or(defaults.field.get('as')).or(first.get('as'));
 }
 
-/** The `on` that decides where the tests run. The first step may say it in place of its spec. */
+/** Returns the `on` key that decides where the tests run. It may be on the first step instead of on the spec. */
 function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field {
   const [ofSpec, ofStep] = [spec.get('on'), firstStep.get('on')];
   if (firstStep === spec || !ofStep.exists || ofStep.value === 'same') return ofSpec.or(defaults.field.get('on'));
@@ -57,7 +57,10 @@ function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field
   return ofSpec.or(ofStep);
 }
 
-/** Reads one spec whose `each` is already filled in. It returns undefined if a mistake leaves too little of it. */
+/**
+ * Reads and validates one spec (a user's own test), with the variables of its `each` key already filled in.
+ * Errors are reported on the fields. Returns undefined if they make the spec unusable.
+ */
 export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, eachNames: readonly string[]): Spec | undefined {
   const written = withoutMisplacedKeys(spec).readValidKeys(specSchema);
   if (written === undefined) return undefined;

@@ -12,7 +12,7 @@ import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
 import { checkFreeze, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
 import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
-/** What a step takes over from its spec and from the defaults of its file. */
+/** The settings that a step inherits from its spec and from the defaults of its file. */
 export interface StepScope extends VariableScope {
   readonly mayFreezeConfig: boolean;
   readonly timeoutMs: number | undefined;
@@ -46,7 +46,7 @@ function readDurationMs(field: Field): number | undefined {
 function readActionKind(step: Field): Action['kind'] | undefined {
   const [kind, ...extra] = ACTIONS.filter((key) => step.get(key).exists);
   if (kind === undefined) {
-    // A misspelt action has its message already.
+    // A misspelt action has already been reported as an unknown key.
     const isMisspelt = step.keys.some((key) => didYouMean(key, [...ACTIONS, 'steps']) !== '');
     return isMisspelt ? undefined : step.fail(`needs one of ${ACTIONS.join(', ')}`);
   }
@@ -107,7 +107,7 @@ function stepKindOf(step: Field, kind: Action['kind'] | undefined): StepKind | u
   return step.get('redis').get('ttl').exists ? 'redis ttl' : undefined;
 }
 
-/** Reads what a step sends, expects and captures. The caller adds who sends it, and where. */
+/** Reads what one step of a spec sends, expects and captures, and reports errors on the fields. The caller adds the identity and the targets. */
 export function readStep(step: Field, written: WrittenStep, scope: StepScope): Omit<SpecStep, 'as' | 'on'> | undefined {
   const kind = readActionKind(step);
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);

@@ -8,7 +8,7 @@ import type { JsonSchema } from '../../model/spec.js';
 import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
 
-/** Reads a file that a spec names. The path starts from the folder of the spec file. */
+/** Reads a file that a spec refers to. The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
   try {
     return readAttachmentBytes(resolve(dirname(field.source.file), path.replaceAll('\\', '/')));
@@ -34,8 +34,8 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
 }
 
 /**
- * Reads a JSON Schema that stands in place or in a file, and checks that it compiles.
- * @param names what else the text may have been meant as
+ * Reads a JSON Schema that is inline or in a file, and checks that it compiles.
+ * @param names the built-in schemas, which the error message suggests
  */
 export function readJsonSchema(field: Field, written: string | JsonSchema, names: readonly string[] = []): JsonSchema | undefined {
   if (typeof written === 'string' && !/[./\\]/.test(written)) {
@@ -50,11 +50,10 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, names
     return schema;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    return field.fail(
-      `invalid JSON Schema: ${reason
-        .replace(/^(strict mode|schema is invalid): /, '')
-        .replace(/, data\/.*| ignored(?= in schema)/s, '')
-        .replace(/^data\//, '')}`,
-    );
+    const shortReason = reason
+      .replace(/^(strict mode|schema is invalid): /, '')
+      .replace(/, data\/.*| ignored(?= in schema)/s, '')
+      .replace(/^data\//, '');
+    return field.fail(`invalid JSON Schema: ${shortReason}`);
   }
 }

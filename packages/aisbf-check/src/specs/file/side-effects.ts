@@ -12,7 +12,10 @@ export function reachesProvider(action: Action): boolean {
   return isInferenceRequest(method, path, body?.kind === 'text' ? body.text : JSON.stringify(body?.kind === 'json' ? body.value : ''));
 }
 
-/** The side effect of a step: what it declares, or else what its method and path suggest. */
+/**
+ * Returns the side effect of a spec's step: `read`, `mutates` (changes the cluster) or `spends` (calls a provider).
+ * Unless the step declares it, it is inferred from the method and path.
+ */
 export function effectOf(step: Field, action: Action, declared: Effect | undefined): Effect {
   if (reachesProvider(action)) {
     if ((declared ?? 'spends') !== 'spends') step.get('effect').fail('this step reaches a provider, so its effect is always spends');
@@ -33,7 +36,7 @@ export function checkStatementReads(sql: Field, statement: string): void {
 
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');
 
-/** A dashboard account with the name of the test user is that user too. */
+/** A dashboard account with the username of the test user also counts as that user. */
 function isTestUser(identity: string, cluster: Cluster): boolean {
   const testUser = testUserOf(cluster);
   if (testUser === undefined) return false;
@@ -58,7 +61,10 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
 const MODEL_LISTING = /^(models(\/.*)?|(providers|rotations|autoselects|autoselections)\/models)$/;
 const CONFIG_LISTING = /^(providers|rotations|autoselects)$/;
 
-/** A released node keeps a user's configuration from the first listing by that user (docs/internals/aisbf 12.B). */
+/**
+ * Reports a step that would freeze a real user's configuration. A released node caches that configuration at the user's first listing
+ * and does not refresh it (docs/internals/aisbf 12.B).
+ */
 export function checkFreeze(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined || username === testUserOf(cluster)?.username) return;

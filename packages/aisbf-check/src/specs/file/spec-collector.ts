@@ -10,7 +10,7 @@ import { SpecLimits } from './spec-limits.js';
 import { specFileSchema } from './spec-schema.js';
 import { SpecSource } from './spec-source.js';
 
-/** Collects the specs of all files of one cluster, and checks what no single spec can: unique names and the limits. */
+/** Collects the specs (the user's own tests) from all files of one cluster. It checks that their names are unique and that they stay within the limits. */
 export class SpecCollector {
   readonly sources: SpecSource[] = [];
   private readonly byName = new Map<string, Spec>();
@@ -33,13 +33,13 @@ export class SpecCollector {
     const list = specListOf(root);
     if (list === undefined) return;
     const defaults = readDefaults(root.get('defaults'));
-    // An item that has only `x-` keys holds anchors for the others.
+    // An item that has only `x-` keys holds YAML anchors for the others.
     const specs = list.items.filter(({ keys }) => keys.length === 0 || !keys.every(isAnchorKey));
     if (specs.length === 0) list.fail(NO_SPECS);
     for (const spec of specs) this.add(spec, defaults);
   }
 
-  /** Adds one item of a list of specs. With `each` it stands for several. */
+  /** Adds one item of a list of specs. An item with an `each` key expands to several specs. */
   add(written: Field, defaults: Defaults): void {
     if (this.limits.exceeded !== undefined) return;
     const template = written.without((key) => isAnchorKey(key) || key === 'each');

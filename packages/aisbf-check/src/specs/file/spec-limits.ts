@@ -2,12 +2,12 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Spec } from '../../model/spec.js';
 import { type Bindings, variablesIn } from './variables.js';
 
-/** The limits hold for all specs of one cluster together, with `each` written out. */
+/** The limits apply to all specs of one cluster together, after parameterized specs (`each`) are expanded. */
 export const MAX_SPECS = 20_000;
 const MAX_TESTS = 200_000;
 const MAX_CHARACTERS = 50_000_000;
 
-/** The size of a value in characters, as if its variables were filled in. Filling them in first could exhaust the memory. */
+/** Estimates the size of a value in characters, as if its variables were filled in. Filling them in first could exhaust the memory. */
 function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): number {
   if (typeof value === 'string') {
     const variables = variableSizes === undefined || variableSizes.size === 0 ? [] : variablesIn(value);
@@ -22,7 +22,7 @@ function testsOf({ identities, on }: Spec, { nodes, entry }: Cluster): number {
   return identities.length * (on === 'nodes' ? nodes : on).length;
 }
 
-/** Counts what the specs of a cluster amount to, so that loading stops at the first limit. */
+/** Counts the specs of a cluster, their tests and their size, so that loading stops as soon as a limit is exceeded. */
 export class SpecLimits {
   private specs = 0;
   private tests = 0;
@@ -43,7 +43,7 @@ export class SpecLimits {
     this.loadedCharacters += sizeOf(spec);
   }
 
-  /** Says which limit is exceeded, if any. */
+  /** The error message for the exceeded limit, if there is one. */
   get exceeded(): string | undefined {
     if (this.specs > MAX_SPECS) return `there are more than the limit of ${MAX_SPECS} specs, with each written out`;
     if (this.tests > MAX_TESTS) return `the specs make more than the limit of ${MAX_TESTS} tests (specs x identities x nodes)`;

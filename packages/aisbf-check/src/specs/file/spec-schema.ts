@@ -4,7 +4,7 @@ import { judgedSchemaNames } from '../../contracts/schemas.js';
 
 /*
  * The keys of a spec file. The loader validates with these schemas, and the build makes the JSON Schema for editors from them.
- * Every key is optional here: the readers say which keys are missing or do not fit together.
+ * Every key is optional here: the `read-*.ts` files report missing or conflicting keys.
  */
 
 const optional = z.exactOptional;
@@ -12,7 +12,7 @@ const oneOrMore = <T extends z.ZodType>(item: T) => z.union([item, z.array(item)
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const textFields = z.record(z.string(), scalar);
 
-/** A part that has a reader of its own. The JSON Schema refers to the definition of that name. */
+/** Marks a value that is validated separately. The JSON Schema refers to the definition of that name. */
 const part = (name: string) => z.unknown().meta({ allOf: [{ $ref: `#/definitions/${name}` }] });
 const matcher = part('matcher');
 const matchers = z.record(z.string(), matcher);

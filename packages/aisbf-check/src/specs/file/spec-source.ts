@@ -4,7 +4,7 @@ import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { Finding } from '../../cluster-file/zod-problems.js';
 import type { JsonSchema, SourceLocation } from '../../model/spec.js';
 
-/** The record holds the line of every expectation, and a minified file is one long line. */
+/** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
 
 /** One file that holds specs, with the mistakes that were found in it so far. */
@@ -20,7 +20,7 @@ export class SpecSource {
     readonly yaml: YamlSource,
   ) {}
 
-  /** The position of a value. If the value begins on a later line than its key, the key shows better what is meant. */
+  /** Returns the position of a value, or that of its key if the value begins on a later line. */
   locate(path: Path): SourceLocation {
     const [key, value] = [this.yaml.keyAt(path), this.yaml.valueAt(path)];
     const { line, column } = key.line === value.line ? value : key;

@@ -11,13 +11,13 @@ const MAX_FILES_READ = 200;
 
 const listIn = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
 
-/** CI workflows have names and steps too, so only an action of a spec counts. */
+/** CI workflows have names and steps too, so a file counts only if it has one of the actions of a spec. */
 const hasAction = (step: unknown): boolean =>
   isMap(step) && (isMap(step['chat']) || isMap(step['redis']) || typeof step['request'] === 'string' || typeof step['sql'] === 'string');
 
 const looksLikeSpec = (item: unknown): boolean => isMap(item) && 'name' in item && [item, item['steps']].flat().some(hasAction);
 
-/** A file that cannot be read gives undefined: it is only a candidate for a hint. */
+/** Returns undefined for an unreadable file. That is no error, because the search only produces a hint. */
 const yamlOf = (path: string): Promise<unknown> =>
   readConfigurationText(path).then(
     (text) => readYaml(text).value,

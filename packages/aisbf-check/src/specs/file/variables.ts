@@ -7,7 +7,7 @@ export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
 /** The runner fills these in. */
 export const RUN_VARIABLES: readonly string[] = ['username', 'unique', 'node', 'cachePrefix', 'responsePrefix'];
 
-/** The values of the variables of `each`, for one of the specs that it makes. */
+/** The variable values for one of the specs that a parameterized spec (`each`) expands to. */
 export type Bindings = ReadonlyMap<string, unknown>;
 
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -15,7 +15,7 @@ export const isMap = (value: unknown): value is Readonly<Record<string, unknown>
 
 export const variablesIn = (text: string): readonly string[] => [...text.matchAll(VARIABLE)].map(([, name = '']) => name);
 
-/** Puts a stand-in for every variable, so that the syntax around the variables can be checked before the run. */
+/** Replaces every variable with a placeholder, so that the syntax around the variables can be checked before the run. */
 export const withStandIns = (text: string, standIn = 'x'): string => text.replace(VARIABLE, standIn);
 
 /** Fills in the bound variables, and leaves all others as they are. */

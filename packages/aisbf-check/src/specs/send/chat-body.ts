@@ -5,14 +5,14 @@ import type { StepCall } from '../step-call.js';
 
 export type JsonFields = { readonly [field: string]: Json };
 
-/** A chat that sets no limit gets this one. It is enough for a tool call or a short JSON answer. */
+/** The limit for a chat that sets none. It is enough for a tool call or a short JSON response. */
 const DEFAULT_MAX_TOKENS = 256;
 
 /** Nodes drop `max_completion_tokens`, so its value is sent as `max_tokens` too. */
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
   'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
-function marked(message: Json, marker: string): Json {
+function prependMarker(message: Json, marker: string): Json {
   if (!isJsonObject(message)) return message;
   const { content } = message;
   if (isJsonList(content)) return { ...message, content: [{ type: 'text', text: marker }, ...content] };
@@ -26,5 +26,5 @@ export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: 
   const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], 20)}:`;
   const lastOfUser = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
   const position = Math.max(0, lastOfUser);
-  return { ...fields, messages: messages.map((message, index) => (index === position ? marked(message, marker) : message)) };
+  return { ...fields, messages: messages.map((message, index) => (index === position ? prependMarker(message, marker) : message)) };
 }

@@ -7,7 +7,7 @@ import { type MultipartField, NOBODY, type RequestAction, type RequestBody } fro
 import type { StepCall } from '../step-call.js';
 import { fillHeader, fillJson, fillPath, fillText, fillTexts, type Variables } from '../variables.js';
 
-/** What a step says about its request. The call adds the target and the credentials. */
+/** The parts of a request that a spec's step defines. {@link httpRequest} adds the target and the credentials. */
 export type RequestParts = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'form' | 'rawBody'>;
 
 /** Specs have sessions of their own, so that a spec which logs out does not disturb the built-in checks. */
@@ -55,7 +55,7 @@ export function requestParts(action: RequestAction, variables: Variables): Reque
   return { method: action.method, path: pathOf(action, variables), ...body, ...(Object.keys(headers).length > 0 && { headers }) };
 }
 
-/** Builds the probe of a call, with the token or the session of its identity. */
+/** Builds the HTTP request for one step of a spec, with the token or the dashboard session of its identity. */
 export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
   const isAccount = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
   const bearer = isAccount || identity === NOBODY ? asNobody : asIdentity(identity);
@@ -64,7 +64,7 @@ export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: S
   const { endpoints } = ctx.contract;
   return {
     kind: 'http',
-    // The id already determines the headers and the body, and leaving them out keeps thousands of keys cheap.
+    // The id already determines the headers and the body. Omitting them keeps thousands of keys cheap to compute.
     key: requestKey({ ...addressed, method: parts.method, path: parts.path, nth: id }),
     effect: step.effect,
     factors: { ...factorsOf(to, bearer), ...(isAccount && { identity }) },

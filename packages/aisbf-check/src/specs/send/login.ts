@@ -11,7 +11,10 @@ import { sessionName } from './http-request.js';
 export const accountOf = ({ cluster }: CheckContext, id: string): DashboardAccount | undefined =>
   cluster.dashboards?.find((account) => account.id === id);
 
-/** Logs an account in. All specs share one login on each target, because ten failed ones lock the account. Returns the login if it failed. */
+/**
+ * Logs a dashboard account in. Returns the login request if it failed, and undefined if it succeeded.
+ * All specs share one login on each target, because 10 failed logins lock the account.
+ */
 export function* failedLogin(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
   const form = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
   const session = { ...form, jar: sessionName(account.id, to) };

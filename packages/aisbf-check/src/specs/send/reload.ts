@@ -17,8 +17,8 @@ export interface Reload {
 }
 
 /**
- * A node keeps what it has listed of a user, also after a cleanup has removed it, and the next run would report that as stale configuration.
- * So each node that such a test has asked reloads the test user afterwards. That takes the user's dashboard account.
+ * Returns the nodes that must reload the test user's configuration after a spec test that changes the cluster, and the dashboard account for it.
+ * A node caches what it has listed for a user even after a cleanup has deleted it, and the next run would report that as stale configuration.
  */
 export function reloadAfter({ ctx, spec, origin }: SpecTest): Reload | undefined {
   if (!changesCluster(spec)) return undefined;

@@ -17,9 +17,9 @@ const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(
 
 export const callerOf = ({ ctx, identity }: StepCall): Identity => identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
 
-/** Both lists are undefined if no node behind the target lists the route. */
+/** The providers behind a route (the model name of a chat). Both lists are undefined if no node behind the target lists the route. */
 export interface RouteMembers {
-  /** The providers that the safety rules must protect. */
+  /** The providers that a chat may reach. The runner must not push them into cooldown. */
   readonly reachable: readonly string[] | undefined;
   /** The providers that the nodes list as receivers of the prompt. */
   readonly listed: readonly string[] | undefined;
@@ -34,7 +34,7 @@ function* membersOnNode(call: StepCall, node: string, model: ModelRef, isStream:
 }
 
 /**
- * Reads the members of a route, and sends the direct chats that the runner demands before a rotation, an autoselect or a stream.
+ * Reads the providers of a route, and sends the direct chats (controls) that the runner requires before a rotation, an autoselect or a stream.
  * Ends the test case if the target is a node that does not respond.
  */
 export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> {

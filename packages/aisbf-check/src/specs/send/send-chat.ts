@@ -20,12 +20,16 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
       isChat: true,
       isStream: fields['stream'] === true,
       forceStream: action.forceStream === true,
-      partsFor: (to) => ({ method: 'POST', path: target.path, body: action.allowsCache ? fields : withUniqueMarker(fields, to) }),
+      partsFor: (targetCall) => ({
+        method: 'POST',
+        path: target.path,
+        body: action.allowsCache ? fields : withUniqueMarker(fields, targetCall),
+      }),
     },
   );
 }
 
-/** Sends a chat step. A user's route may be global or the user's own, so each name is tried until the node knows one. */
+/** Sends the chat of a spec's step. A user's route may be global or the user's own, so each model name is tried until the node accepts one. */
 export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentStep> {
   const { contract } = call.ctx;
   const name = fillText(action.model, call.variables);

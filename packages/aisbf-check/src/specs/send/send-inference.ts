@@ -12,14 +12,14 @@ import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
 
-/** A request that a node counts against a provider if it fails. */
+/** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
 export interface Inference {
   /** It is undefined if the request names no model that the contract knows. */
   readonly model: ModelRef | undefined;
   readonly isChat: boolean;
   readonly isStream: boolean;
   readonly forceStream: boolean;
-  /** Builds the request for a call. Each target gets its own marker. */
+  /** Builds the request for a call. Each target gets a unique marker in its prompt, which bypasses the response cache. */
   partsFor(call: StepCall): RequestParts;
 }
 
@@ -34,7 +34,7 @@ export function inferenceRequest(call: StepCall, parts: RequestParts, chat: Chat
 }
 
 /**
- * The runner lets a direct call through the balancer only after its provider has served every node. This sends the same request to the nodes first.
+ * The runner sends a direct chat through the balancer only after its provider has responded on every node, so this sends it to the nodes first.
  * Returns true if all of them rejected it without calling a provider.
  */
 function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<boolean> {
@@ -48,23 +48,24 @@ function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<bo
   return results.every(Boolean);
 }
 
-function* streamMarks(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
+function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
   const { ctx, to, spec } = call;
   const chat = { identity: callerOf(call), model, stream: true } as const;
   const unsafe = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
   if (unsafe !== undefined) end(unsafe);
   const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
-  // A user's own provider has no direct control that the runner could wait for, and it never goes into cooldown.
+  // A user's own provider is not marked: it never goes into cooldown, and it gets no preceding direct chat that the runner could wait for.
   return { ...(model.kind !== 'user-provider' && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
 }
 
+/** Determines which providers a request could push into cooldown (its "harm"), so that the runner can protect them. */
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
   // Requests with unknown providers form a group, which the runner sends one by one and stops at the first failure of a provider.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
   const kind = harmKind(model);
-  const stream = isStream ? yield* streamMarks(call, model, inference) : {};
+  const stream = isStream ? yield* streamFlags(call, model, inference) : {};
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   const isHarmless = call.to.kind === 'balancer' && kind === 'direct' && (yield* isRejectedByAllNodes(call, inference));
   const group = reachable === undefined && { sentinel: groupOf({ identity: callerOf(call), model }) };

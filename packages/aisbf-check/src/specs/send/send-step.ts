@@ -46,7 +46,7 @@ function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<Sen
   return yield* sendInference({ ...call, options }, { model, isChat, isStream: fields?.['stream'] === true, forceStream: false, partsFor });
 }
 
-/** A guard against password guessing may ban this client for requests without a token, so they wait until the rest is done. */
+/** A brute-force guard may ban this client for requests that are rejected, so the runner sends those after the chats. */
 const mayTriggerGuard = ({ step, options }: StepCall): boolean =>
   options.isFollowUp !== true &&
   step.expect.some((expected) => expected.kind === 'status' && expected.accepted.some((status) => [401, 403, '4xx'].includes(status)));
@@ -60,7 +60,7 @@ function* sendRequestStep(action: RequestAction, call: StepCall): Judging<SentSt
   return { request: mayTriggerGuard(call) ? { ...request, afterChats: true } : request };
 }
 
-/** Does what must come before a call, and returns the request that it is judged on. Ends the test case if that must not be sent. */
+/** Prepares one step of a spec for its target, and returns the request whose response is evaluated. Ends the test case if it is unsafe to send. */
 export function* sendStep(call: StepCall): Judging<SentStep> {
   const { action } = call.step;
   if (isStoreAction(action)) return { request: storeRequest(action, call) };

@@ -15,7 +15,10 @@ import { edited, type Scenario } from './scenario.js';
 const PROCESSES = ['node-health', 'separate-processes', 'same-version'];
 const ACCESS = ['node-health', 'identities', 'auth-matrix'];
 
-/** Clusters with a choice that their file does not declare, or that contradict what it declares. */
+/**
+ * Diagnosis tests for set-ups that the cluster file does not declare, or that contradict it.
+ * Each has a title, the expected finding, and the changes to a stored run that simulate the set-up.
+ */
 export const ofChoices: readonly Scenario[] = [
   edited('every node has undeclared workers', 'node-has-several-processes: everything *', { checks: PROCESSES, edits: twoWorkersEach() }),
   edited('one node has undeclared workers', 'node-has-several-processes: node aisbf-2', {

@@ -6,25 +6,25 @@ import { stored } from '../records.js';
 import { both, counted, lost, responding, toCluster, withModel } from './parts.js';
 import { type Changes, edited, type Scenario } from './scenario.js';
 
-type Place = 'aisbf-3' | 'balancer' | 'nodes' | 'all';
+type Target = 'aisbf-3' | 'balancer' | 'nodes' | 'all';
 
 const tooManyRequests = answered(429, { error: 'Too many requests', retry_after: 60 });
 
-const at =
-  (place: Place): Where =>
+const sentTo =
+  (place: Target): Where =>
   (request) =>
     'to' in request && (place === 'all' || (request.to.kind === 'node' ? [request.to.id, 'nodes'] : [request.to.kind]).includes(place));
 
-const handshake = (place: Place, change: (response: TlsResponse) => Partial<TlsResponse>): Edit =>
-  responding((response, one) =>
-    response.kind === 'tls' && at(place)(one.question, one) ? { ...response, ...change(response) } : undefined,
+const handshake = (place: Target, change: (response: TlsResponse) => Partial<TlsResponse>): Edit =>
+  responding((response, probe) =>
+    response.kind === 'tls' && sentTo(place)(probe.question, probe) ? { ...response, ...change(response) } : undefined,
   );
 
-const certificate = (place: Place, own: Partial<Certificate>, more: Partial<TlsResponse> = {}): Edit =>
-  handshake(place, ({ chain }) => ({ chain: chain.map((one, nth) => (nth === 0 ? { ...one, ...own } : one)), ...more }));
+const certificate = (place: Target, leaf: Partial<Certificate>, more: Partial<TlsResponse> = {}): Edit =>
+  handshake(place, ({ chain }) => ({ chain: chain.map((entry, index) => (index === 0 ? { ...entry, ...leaf } : entry)), ...more }));
 
-/** Only the handshake that looks at a bad certificate goes on. */
-const rejected = (place: Place): Edit => instead(both(at(place), http()), lost('tls'));
+/** With a bad certificate every HTTP request fails. Only the handshake that inspects the certificate completes. */
+const rejected = (place: Target): Edit => instead(both(sentTo(place), http()), lost('tls'));
 
 const TLS_LAB = 'node-certificate-expires-soon@earlier';
 const goodHandshake: Edit = ({ question }) => {
@@ -95,7 +95,7 @@ const limitsAndProxies: readonly Scenario[] = [
     edits: [
       noLimit,
       instead(
-        counted(both(asLimited, at('aisbf-3')), (nth) => nth > 50),
+        counted(both(asLimited, sentTo('aisbf-3')), (nth) => nth > 50),
         answered(429, { error: 'Too many requests', retry_after: 60 }),
       ),
     ],
@@ -112,7 +112,7 @@ const page = (status: number) => answered(status, `<h1>${status} by the gateway<
 const BALANCER = ['node-health', 'balancer-parity', 'route-matrix', 'streaming'];
 const corrupted = (where: Where): Edit => patched(both(isStream, where), ({ body }) => ({ body: `data: {"id\n\n${body}` }));
 
-/** The first 24 requests through the balancer follow each other within 6 ms, however fast the lab was. */
+/** Spaces the first 24 requests through the balancer 6 ms apart, however fast the recorded lab was. */
 function inQuickSuccession(): Edit {
   let nth = 0;
   return (one) => (roots(one.question, one) && nth < 24 ? { atMs: 6 * nth++, durationMs: 5 } : undefined);
@@ -181,11 +181,11 @@ const balancer: readonly Scenario[] = [
   }),
   edited('the balancer corrupts streams', 'balancer-fails: entry balancer', {
     checks: BALANCER,
-    edits: [corrupted(at('balancer'))],
+    edits: [corrupted(sentTo('balancer'))],
   }),
   edited('the balancer fails one route, and names no node', 'balancer-returns-errors: entry balancer', {
     checks: BALANCER,
-    edits: [instead(both(at('balancer'), withModel(/support-private/)), page(502))],
+    edits: [instead(both(sentTo('balancer'), withModel(/support-private/)), page(502))],
   }),
   edited('streams of a node lack their end, through the balancer too', 'node-cuts-streams: node aisbf-3', {
     checks: BALANCER,
@@ -195,7 +195,7 @@ const balancer: readonly Scenario[] = [
   }),
   edited('only the balancer responds', 'nothing-responds: everything *', {
     checks: BALANCER,
-    edits: [instead(both(at('nodes'), http()), lost('connect-timeout'))],
+    edits: [instead(both(sentTo('nodes'), http()), lost('connect-timeout'))],
   }),
   edited('streams of a provider are corrupted', 'provider-malformed-responses: provider beta', {
     checks: BALANCER,
@@ -207,4 +207,8 @@ const balancer: readonly Scenario[] = [
   }),
 ];
 
+/**
+ * Diagnosis tests for faults of TLS, proxies, rate limits and the balancer.
+ * Each has a title, the expected finding, and the edits to a stored run that simulate the fault.
+ */
 export const ofNetwork: readonly Scenario[] = [...certificates, ...limitsAndProxies, ...balancer];

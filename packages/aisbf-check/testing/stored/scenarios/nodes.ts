@@ -92,7 +92,7 @@ function toLogin(query: string, host = 'node.test:8000') {
   return answered(303, '', { headers: { location: encodeURI(`http://${host}/dashboard/login${query}`) } });
 }
 
-/** aisbf-2 and aisbf-3 list methods in one order, and give one address as their own. */
+/** Makes aisbf-2 and aisbf-3 look like one process: they list HTTP methods in the same order, and redirect to the same address. */
 function oneProcess() {
   const isFirst = http({ node: 'aisbf-1' });
   return [
@@ -177,7 +177,7 @@ const everyNode: readonly Scenario[] = [
   }),
 ];
 
-/** Each of the chats that are sent at once gets the response to the one before it. */
+/** Gives each of the concurrent chats the response to the previous one. */
 function previousCompletion() {
   const bodies: string[] = [];
   return patched(
@@ -186,4 +186,5 @@ function previousCompletion() {
   );
 }
 
+/** Diagnosis tests for faults of nodes. Each has a title, the expected finding, and the edits to a stored run that simulate the fault. */
 export const ofNodes: readonly Scenario[] = [...oneNode, ...everyNode];

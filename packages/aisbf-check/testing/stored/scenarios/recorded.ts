@@ -1,6 +1,6 @@
 import { recorded, type Scenario } from './scenario.js';
 
-/** The suspects have the names that the lab of each record drew. */
+/** Diagnosis tests on unedited run records: the name of the record, then the expected finding. The labs gave their components random names. */
 export const ofRecords: readonly Scenario[] = [
   recorded('node-down@aisbf-2', 'node-unreachable: node guwebalo'),
   recorded('node-certificate-expired@aisbf-1', 'certificate-expired: node lokilozo'),

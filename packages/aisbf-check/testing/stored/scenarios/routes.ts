@@ -6,39 +6,40 @@ import { edited, type Scenario } from './scenario.js';
 
 const ROUTES = ['node-health', 'route-matrix'];
 
-const changing =
+const withRouteChanged =
   (routeId: string, change: Partial<Route>) =>
   ({ routes }: Cluster) => ({ routes: routes.map((route) => (route.id === routeId ? { ...route, ...change } : route)) });
 
-const keeping =
+const withOnlyRoutes =
   (...ids: readonly string[]) =>
   ({ routes }: Cluster) => ({ routes: routes.filter(({ id }) => ids.includes(id)) });
 
-/** Stands in for the runner, which sends no chat over a provider that has failed. */
+/** Simulates the runner, which skips chats that may reach a provider that has failed. */
 const skipped = (where: Where): Edit =>
   instead(where, { kind: 'withheld', because: 'would-trip-cooldown', detail: 'a provider failed before' });
 
 const isFirstTry: Where = (request) => request.kind === 'http' && request.chat?.again !== undefined;
 const failAtNode = (...providers: readonly string[]): Edit => instead(withModel(new RegExp(`"(${providers.join('|')})/`)), serverError);
 
+/** Diagnosis tests for faults of routes. Each has a title, the expected finding, and the edits to a stored run that simulate the fault. */
 export const ofRoutes: readonly Scenario[] = [
   edited('a route expects another text than every node returns', 'route-expectation-fails: route direct-alpha', {
     checks: ROUTES,
-    cluster: changing('direct-alpha', { expect: { status: 200, content: 'Paris' } }),
+    cluster: withRouteChanged('direct-alpha', { expect: { status: 200, content: 'Paris' } }),
   }),
   edited('a user without the role admin is listed for a global route', 'route-needs-admin: identity bob', {
     checks: ROUTES,
-    cluster: changing('support-private', { model: 'rotation:chat-quick', identities: ['bob'], listsIdentities: true }),
+    cluster: withRouteChanged('support-private', { model: 'rotation:chat-quick', identities: ['bob'], listsIdentities: true }),
     edits: [instead(both(withModel(/rotation/), http({ identity: 'bob' })), answered(400, { detail: "Rotation 'chat-quick' not found" }))],
   }),
   edited('a provider has a type that the release cannot call', 'release-defect: provider beta', {
     checks: ROUTES,
-    cluster: keeping('direct-beta', 'direct-alpha'),
+    cluster: withOnlyRoutes('direct-beta', 'direct-alpha'),
     edits: [patched(http({ path: '/api/v1/providers' }), ({ body }) => ({ body: body.replace('"kilo"', '"groq"') })), failAtNode('beta')],
   }),
   edited('the direct chat that precedes a rotation gets a bare 500', 'provider-probe-fails: provider alpha', {
     checks: ROUTES,
-    cluster: keeping('support-private', 'direct-beta'),
+    cluster: withOnlyRoutes('support-private', 'direct-beta'),
     edits: [failAtNode('alpha'), skipped(withModel(/rotation/))],
     unexplained: ['aisbf-1', 'aisbf-2', 'aisbf-3', '-'].flatMap((node) =>
       ['ops', 'admin'].map((identity) => `route-matrix/${node}/${identity}/support-private/${node === '-' ? 'balancer' : 'direct'}/-`),
@@ -46,7 +47,7 @@ export const ofRoutes: readonly Scenario[] = [
   }),
   edited('the first chats over one route are late, and the second ones in time', 'tests-flaky: provider gamma, route direct-gamma', {
     checks: ['latency'],
-    cluster: keeping('direct-alpha', 'direct-gamma'),
+    cluster: withOnlyRoutes('direct-alpha', 'direct-gamma'),
     edits: [taking(both(withModel(/"gamma\//), isFirstTry), 9000)],
   }),
   edited('the first chats are late while the database stalls', 'database-slow: store mysql', {

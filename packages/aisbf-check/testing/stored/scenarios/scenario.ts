@@ -7,19 +7,19 @@ import { type Diagnosed, diagnosed, diagnosedRerun } from '../diagnosed.js';
 import type { Edit } from '../edits.js';
 import { healthy, stored } from '../records.js';
 
-/** A run with one root cause. */
+/** A test of the diagnosis: a stored or edited run with one root cause, and the finding that is expected for it. */
 export interface Scenario {
   readonly title: string;
-  /** Its only finding, as `id: factor level, factor level`. */
+  /** The only expected finding, as `id: factor level, factor level`. */
   readonly says: `${FindingId}: ${string}`;
   readonly attribution?: Finding['attribution'];
-  /** Test cases that did not pass and that the finding should explain, but does not: a defect of the diagnosis. */
+  /** The test cases that the finding should explain, but does not. Each is a known defect of the diagnosis. */
   readonly unexplained?: readonly string[];
-  /** Judged once, for all tests that look at it. */
+  /** Diagnoses the run. The result is cached for all tests. */
   readonly run: () => Diagnosed;
 }
 
-/** A record of the corpus as it stands. */
+/** Builds a scenario from an unedited record in `fixtures/corpus`. */
 export const recorded = (name: string, says: Scenario['says'], attribution?: Finding['attribution']): Scenario => ({
   title: name,
   says,
@@ -28,13 +28,13 @@ export const recorded = (name: string, says: Scenario['says'], attribution?: Fin
 });
 
 export interface Changes {
-  /** Name of a record of the corpus; default: the healthy lab. */
+  /** The name of a stored record. The default is the healthy lab. */
   readonly record?: string;
-  /** Ids; default: all. */
+  /** The ids of the checks to run. The default is all. */
   readonly checks?: readonly string[];
-  /** What the cluster file says otherwise. */
+  /** Replaces keys of the recorded cluster file. */
   readonly cluster?: (declared: Cluster) => Partial<Cluster>;
-  /** What it leaves out. */
+  /** Removes keys from the recorded cluster file. */
   readonly undeclared?: readonly ('release' | 'entry' | 'mysql' | 'redis')[];
   readonly edits?: readonly Edit[];
 }
@@ -50,7 +50,7 @@ export function diagnosedWith({ record: name, checks, cluster, undeclared = [], 
   });
 }
 
-/** What the corpus has no record of: other responses, or another cluster file. */
+/** Builds a scenario that has no record of its own, by editing the responses or the cluster file of a stored one. */
 export const edited = (
   title: string,
   says: Scenario['says'],

@@ -4,22 +4,22 @@ import { type Edit, http, instead, sql, taking, type Where } from '../edits.js';
 import { both, lost, responding, servedFromCache, toCluster, toNodes } from './parts.js';
 import { edited, type Scenario } from './scenario.js';
 
-const as =
+const asAccount =
   (account: SqlRequest['account']): Where =>
   (request) =>
     request.kind === 'sql' && request.account === account;
 const toRedis: Where = ({ kind }) => kind === 'redis';
 const rows = (...values: readonly Row[]): Outcome => ({ kind: 'answered', answer: { kind: 'sql', rows: values } });
 
-const schemas = both(as('nodes'), sql(/table_schema/));
+const schemas = both(asAccount('nodes'), sql(/table_schema/));
 const twoSchemas = instead(schemas, rows({ s: 'aisbf_prod' }, { s: 'aisbf_staging' }));
 const mayNotInsert = instead(
-  both(as('nodes'), sql(/^INSERT/)),
+  both(asAccount('nodes'), sql(/^INSERT/)),
   lost('store-denied', { setting: 'mysql.nodesAccount', message: "INSERT command denied to user 'aisbf'" }),
 );
 const DATABASE = ['node-health', 'identities', 'shared-database', 'database-state', 'migration-level', 'revocation'];
 
-/** What is written to watch it on the nodes cannot be written. */
+/** Fails the probes that write a test row to MySQL and then look for it on the nodes. */
 const writesFail = (outcome: Outcome): Edit => instead(({ kind }) => kind === 'bracket' || kind === 'convergence', outcome);
 
 const mysql: readonly Scenario[] = [
@@ -41,7 +41,7 @@ const mysql: readonly Scenario[] = [
   edited("the nodes' account is rejected, and all nodes have restarted since", 'nodes-account-rejected: setting database.mysql_user', {
     record: 'all-nodes-fell-back',
     checks: DATABASE,
-    edits: [instead(as('nodes'), lost('store-rejected', { setting: 'mysql.nodesAccount', message: 'Access denied' }))],
+    edits: [instead(asAccount('nodes'), lost('store-rejected', { setting: 'mysql.nodesAccount', message: 'Access denied' }))],
   }),
   edited("the nodes' account sees a second schema, and one node has restarted", 'schema-visible-twice: setting database.mysql_user', {
     record: 'node-on-sqlite@aisbf-2',
@@ -71,7 +71,7 @@ const mysql: readonly Scenario[] = [
   ).map(([title, errorClass, id]) =>
     edited(title, `${id}: setting mysql.url`, {
       checks: DATABASE,
-      edits: [instead(as('read'), lost(errorClass, { setting: 'mysql.url' }))],
+      edits: [instead(asAccount('read'), lost(errorClass, { setting: 'mysql.url' }))],
     }),
   ),
   edited('MySQL denies our writing account', 'store-permission-denied: setting mysql.writeUrl', {
@@ -102,7 +102,7 @@ const mysql: readonly Scenario[] = [
 
 const CACHE = ['node-health', 'shared-cache', 'prefix-isolation'];
 
-/** Every command fails so, also those that look for the entry of a chat. */
+/** Fails every Redis command with this error, including those that look for the cache entry of a chat. */
 const redisFails = (errorClass: ErrorClass, message: string): readonly Edit[] => {
   const outcome = lost(errorClass, { setting: 'redis.url', message });
   return [
@@ -171,4 +171,5 @@ const redis: readonly Scenario[] = [
   }),
 ];
 
+/** Diagnosis tests for faults of MySQL and Redis. Each has a title, the expected finding, and the edits to a stored run that simulate the fault. */
 export const ofStores: readonly Scenario[] = [...mysql, ...redis];

@@ -8,30 +8,30 @@ import { edited, type Scenario } from './scenario.js';
 const node = 'aisbf-3';
 const ACCESS = ['node-health', 'identities', 'auth-matrix'];
 
-const onAnothersPath: Where = (_, one) => httpOf(one)?.body.includes('your own user-specific') === true;
-const letIn = (where: Where): Edit =>
+const onOtherUsersPath: Where = (_, one) => httpOf(one)?.body.includes('your own user-specific') === true;
+const acceptOnOtherUsersPath = (where: Where): Edit =>
   instead(
-    both(where, http({ method: 'GET' }), onAnothersPath),
+    both(where, http({ method: 'GET' }), onOtherUsersPath),
     answered(400, { detail: "Invalid config type. Use 'providers', 'rotations', or 'autoselects'" }),
   );
 
-/** That node (default: every one) never shows the change of that name. */
+/** Makes the named change never become visible on the node `only`, or by default on every node. */
 const neverShows = (name: string, only?: string): Edit =>
   responding((response) => {
     if (response.kind !== 'convergence') return undefined;
     const changes = response.changes.map((change) => ({
       ...change,
-      watched: change.watched.map((one) =>
-        change.name === name && one.node !== undefined && one.node === (only ?? one.node)
-          ? { node: one.node, asked: 20, lastMs: 5000 }
-          : one,
+      watched: change.watched.map((watch) =>
+        change.name === name && watch.node !== undefined && watch.node === (only ?? watch.node)
+          ? { node: watch.node, asked: 20, lastMs: 5000 }
+          : watch,
       ),
     }));
     return { ...response, changes };
   });
 
-/** The last response that they gave while that change of the test token was watched. */
-const stillSays = (change: string, outcome: Outcome, only?: string): Edit =>
+/** Replaces the last response of the nodes while the run waited for the named change of the test token. */
+const stillResponds = (change: string, outcome: Outcome, only?: string): Edit =>
   instead(
     both(http(only === undefined ? {} : { node: only }), ({ key }) => key.endsWith(` ${change}`)),
     outcome,
@@ -42,6 +42,7 @@ const listsNoProvider = (where: Where): Edit =>
   patched(both(where, http({ path: '/api/u/probe/providers' })), () => ({ body: '{"providers":{}}' }));
 const CHANGES = ['node-health', 'identities', 'shared-database', 'revocation', 'config-convergence'];
 
+/** Diagnosis tests for faults of users and tokens. Each has a title, the expected finding, and the edits to a stored run that simulate the fault. */
 export const ofUsers: readonly Scenario[] = [
   edited('the only global identity is a user', 'wrong-route-prefix: identity ops', {
     checks: ['identities', 'node-models', 'same-inventory', 'route-matrix'],
@@ -63,11 +64,11 @@ export const ofUsers: readonly Scenario[] = [
   }),
   edited("a node accepts a user on another's path", 'node-accepts-forbidden-callers: node aisbf-3', {
     checks: ACCESS,
-    edits: [letIn(http({ node }))],
+    edits: [acceptOnOtherUsersPath(http({ node }))],
   }),
   edited("every node accepts users on another's path", 'node-accepts-forbidden-callers: everything *', {
     checks: ACCESS,
-    edits: [letIn(toNodes)],
+    edits: [acceptOnOtherUsersPath(toNodes)],
     attribution: 'everything',
   }),
   edited('no node accepts the sessions of another', 'sessions-not-shared: everything *', {
@@ -77,17 +78,17 @@ export const ofUsers: readonly Scenario[] = [
   }),
   edited('every node keeps deleted tokens', 'node-keeps-revoked-tokens: everything *', {
     checks: CHANGES,
-    edits: [neverShows('deleted'), stillSays('deleted', knownUser)],
+    edits: [neverShows('deleted'), stillResponds('deleted', knownUser)],
     attribution: 'everything',
   }),
   edited('a node shows a new token late', 'node-shows-changes-late: node aisbf-3', {
     checks: CHANGES,
-    edits: [neverShows('added', node), stillSays('added', unknownToken, node)],
+    edits: [neverShows('added', node), stillResponds('added', unknownToken, node)],
   }),
   edited('a node follows the database from far behind', 'node-shows-changes-late: node xilokimu', {
     record: 'node-keeps-user-config@aisbf-3',
     checks: CHANGES,
-    edits: [neverShows('added', 'xilokimu'), stillSays('added', unknownToken, 'xilokimu')],
+    edits: [neverShows('added', 'xilokimu'), stillResponds('added', unknownToken, 'xilokimu')],
   }),
   edited("a node lists a user's old configuration", 'node-stale-user-config: node aisbf-3', {
     checks: [...ACCESS, 'same-user-config'],

@@ -7,7 +7,7 @@ import type { Finding } from '../../../src/model/finding.js';
 import { Secret } from '../../../src/model/secret.js';
 import { mergeRecords } from '../../../src/record/merge-records.js';
 
-/** On the day of its record. */
+/** Diagnoses an evaluated run, with the clock set to the start of that run. */
 export const findingsOf = (view: RunView): readonly Finding[] => diagnose(view, new Date(view.record.started.at));
 
 const seenFrom = (vantage: string, view: RunView): RunView => ({
@@ -15,15 +15,15 @@ const seenFrom = (vantage: string, view: RunView): RunView => ({
   record: { ...view.record, started: { ...view.record.started, vantage } },
 });
 
-/** The findings of the same cluster from several places, by what is seen from each. */
-export function across(places: Readonly<Record<string, RunView>>): readonly Finding[] {
-  const views = Object.entries(places).map(([vantage, view]) => seenFrom(vantage, view));
+/** Merges runs of the same cluster from several vantage points, keyed by their names, and diagnoses the result. */
+export function across(viewsByVantage: Readonly<Record<string, RunView>>): readonly Finding[] {
+  const views = Object.entries(viewsByVantage).map(([vantage, view]) => seenFrom(vantage, view));
   const record = mergeRecords(views.map((view) => view.record));
   if (record.merged === undefined) throw new Error('not merged');
   return findingsOf(mergedView(record, record.merged, views));
 }
 
-/** They sort otherwise than the names that they replace. */
+/** These names sort differently from the originals, so a test can show that the diagnosis depends on neither names nor their order. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   'aisbf-1': 'zeta-9',
   'aisbf-2': 'm',
@@ -38,7 +38,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 };
 const NAME = new RegExp(`\\b(?:${Object.keys(OTHER_NAMES).join('|')})\\b`, 'g');
 
-/** Names stand in keys too, as in counts by node. */
+/** Renames the components throughout a value. Names also occur as keys, such as in counts by node. */
 export const withOtherNames = <T>(whole: T): T =>
   cloneDeepWith(whole, (value: unknown) => {
     if (typeof value === 'string') return value.replace(NAME, (name) => OTHER_NAMES[name] ?? name);
