@@ -5,9 +5,9 @@ import compare from 'semver/functions/compare.js';
 import { z } from 'zod';
 
 const seenSchema = z.strictObject({
-  /** Behaviour id -> what a node of the release responds. */
+  /** Maps the id of each conformance behaviour to the release's response. */
   behaviours: z.record(z.string(), z.string()),
-  /** Topic -> test of the contract suite -> its result in a word; for the table of `docs/internals/contracts.md`. */
+  /** The results of the contract suite by topic and test, for the table in `docs/internals/contracts.md`. */
   suite: z.record(z.string(), z.record(z.string(), z.string())),
 });
 
@@ -15,20 +15,20 @@ const releaseSchema = z.strictObject({
   release: z.string().regex(/^\d+\.\d+\.\d+$/),
   /** Whether the lab can install and start it. */
   supported: z.boolean(),
-  /** The release that a lab starts, and that a contract assumes, where none is named. */
+  /** True for the release that labs and contracts use unless another is named. */
   default: z.boolean(),
-  /** What it does otherwise than designed. The contract and the fake node each say what an id means. */
+  /** The ids of its known bugs. The contract and the fake node each define what an id means. */
   quirks: z.array(z.string()),
   /** Written by `npm run update -- contracts`; absent until the contract suite has run on its nodes. */
   seen: seenSchema.optional(),
-  /** The same of a release that cannot open MySQL, with that repaired in memory. */
+  /** For a release that cannot open MySQL: the same results with that bug patched in memory. */
   seenRepaired: seenSchema.optional(),
 });
 
 /** Everything that is known of a release of AISBF: a file of `releases/`. */
 export type ReleaseFile = Readonly<z.infer<typeof releaseSchema>>;
 
-/** Beside the packages in the repository, in the package where it is installed. */
+/** Finds `releases/`, which is at the root of the repository, or inside the installed package. */
 export function releasesFolder(): string {
   const folder = findUpSync('releases', { cwd: import.meta.dirname, type: 'directory' });
   if (folder === undefined)

@@ -1,15 +1,15 @@
 import { type ReleaseFile, readReleases } from './release-files.js';
 
-/** What a release is, without what was seen of it. */
+/** An AISBF release without its recorded responses. */
 export type AisbfRelease = Pick<ReleaseFile, 'release' | 'supported' | 'default' | 'quirks'>;
 
 /**
- * Every release, oldest first. Reading them takes a few milliseconds of each start, so the bundled command line has this module's value in
- * place of the module (`scripts/build.mjs`).
+ * Every release, oldest first. Reading the files adds a few milliseconds to each start, so the build (`scripts/build.mjs`) replaces this
+ * module with its value in the bundled CLI.
  */
-export const RELEASES: readonly AisbfRelease[] = readReleases().map(({ release, supported, default: usual, quirks }) => ({
+export const RELEASES: readonly AisbfRelease[] = readReleases().map(({ release, supported, default: isDefault, quirks }) => ({
   release,
   supported,
-  default: usual,
+  default: isDefault,
   quirks,
 }));

@@ -6,25 +6,25 @@ import { type AisbfRelease, RELEASES } from './release-list.js';
 export { releasesFolder } from './release-files.js';
 export { type AisbfRelease, RELEASES } from './release-list.js';
 
-/** The release that counts where none is named. */
+/** Returns the AISBF release that is marked as the default. */
 export function defaultOf(releases: readonly AisbfRelease[]): string {
-  const [usual, ...more] = releases.filter((one) => one.default);
-  if (usual === undefined || more.length > 0)
+  const [marked, ...more] = releases.filter((one) => one.default);
+  if (marked === undefined || more.length > 0)
     throw new Error(
       `Failed to choose a release: ${more.length === 0 ? 'no' : 'more than one'} file of releases/ is the default. Please mark one.`,
     );
-  return usual.release;
+  return marked.release;
 }
 
 export const DEFAULT_RELEASE: string = defaultOf(RELEASES);
 
-/** Releases that have a quirk, oldest first. */
+/** Returns the releases that have a quirk (a known bug), oldest first. */
 export const releasesWith = (quirk: string): readonly string[] =>
   RELEASES.filter(({ quirks }) => quirks.includes(quirk)).map(({ release }) => release);
 
 /**
- * The supported release next below one.
- * @throws where there is none
+ * Returns the newest supported release that is older than `version`.
+ * @throws if there is none
  */
 export function releaseBefore(version: string, releases: readonly AisbfRelease[] = RELEASES): string {
   const before = releases.findLast(({ release, supported }) => supported && lt(release, version));
@@ -33,8 +33,8 @@ export function releaseBefore(version: string, releases: readonly AisbfRelease[]
 }
 
 /**
- * The release that a version behaves like: itself, else the known one next below it, else the oldest.
- * @returns undefined for what is no version, such as `as-designed`
+ * Returns the known release that a version is assumed to behave like: the newest one up to that version, or else the oldest.
+ * @returns undefined if `version` is not a version number, such as `as-designed`
  */
 export function releaseLike<R extends Pick<AisbfRelease, 'release'>>(version: string, releases: readonly R[]): R | undefined {
   if (valid(version) === null) return undefined;

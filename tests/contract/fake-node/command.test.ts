@@ -76,7 +76,7 @@ describe('errors', () => {
       64,
       /^Failed to read the command line: .*Please give a whole number up to 65535\.\nPlease see fake-aisbf --help\.$/,
     ],
-    [['--behave', 'badly'], 64, /^Failed to read the command line: .*It is none of those in the help\./],
+    [['--behave', 'badly'], 64, /^Failed to read the command line: .*It is not a known behaviour\./],
     [['--home', 'nowhere'], 70, /^Failed to read the configuration in nowhere: it has no folder \.aisbf\./],
     [['--behave', 'gamma=500', '--port', '0'], 70, /^Failed to find the provider gamma: .*Please use one of alpha, beta, personal\.$/],
   ])('%j', async (words, code, text) => {

@@ -14,7 +14,7 @@ test.each([
 });
 
 test.each(['', '200', '429:soon', 'slow', 'slow:soon', 'slowly', 'alpha='])('--behave %j is refused', (text) => {
-  expect(() => readBehaviour(text)).toThrow('It is none of those in the help.');
+  expect(() => readBehaviour(text)).toThrow('It is not a known behaviour.');
 });
 
 test('a misspelt --behave names the nearest one', () => {

@@ -5,16 +5,16 @@ import { z } from 'zod';
 import { recordCommand } from '../recorder/command.js';
 import { startsNode } from './start-command.js';
 
-const USAGE = 64;
-const CRASH = 70;
+const USAGE_EXIT_CODE = 64;
+const CRASH_EXIT_CODE = 70;
 
 const version = (): string =>
   z.object({ version: z.string() }).parse(JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))).version;
 
-const sayWhatFailed = (text: string, write: (text: string) => void): void =>
+const writeUsageError = (text: string, write: (text: string) => void): void =>
   write(text.replace(/^error: /, 'Failed to read the command line: ').replace(/\n*$/, '\nPlease see fake-aisbf --help.\n'));
 
-/** Runs one command line. @returns the exit code */
+/** Runs the `fake-aisbf` command with the given arguments. @returns the exit code */
 export async function main(argv: readonly string[]): Promise<number> {
   const program = startsNode(new Command('fake-aisbf'))
     .description(
@@ -22,14 +22,14 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
     .version(version())
     .exitOverride()
-    .configureOutput({ outputError: sayWhatFailed });
+    .configureOutput({ outputError: writeUsageError });
   program.addCommand(recordCommand().copyInheritedSettings(program));
   try {
     await program.parseAsync([...argv], { from: 'user' });
     return 0;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : USAGE;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : USAGE_EXIT_CODE;
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
-    return CRASH;
+    return CRASH_EXIT_CODE;
   }
 }

@@ -5,10 +5,10 @@ import type { FakeAisbfOptions } from '../standalone/fake-aisbf.js';
 import { BEHAVE_HELP, type ProviderBehaviour, readBehaviour } from './behave-option.js';
 import { startedJson, startedText } from './started-text.js';
 
-/** Where a released node listens. */
-const USUAL_PORT = 17_765;
+/** Released AISBF listens on this port by default. */
+const DEFAULT_PORT = 17_765;
 
-interface Given extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' | 'requestsPerMinute'> {
+interface StartOptions extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' | 'requestsPerMinute'> {
   readonly port: number;
   readonly model?: readonly string[];
   readonly behave?: readonly ProviderBehaviour[];
@@ -16,15 +16,15 @@ interface Given extends Pick<FakeAisbfOptions, 'release' | 'contract' | 'home' |
   readonly json?: boolean;
 }
 
-const whole =
-  (most: number) =>
+const integerUpTo =
+  (max: number) =>
   (text: string): number => {
     const value = Number(text);
-    if (!/^\d+$/.test(text) || value > most) throw new InvalidArgumentError(`Please give a whole number up to ${most}.`);
+    if (!/^\d+$/.test(text) || value > max) throw new InvalidArgumentError(`Please give a whole number up to ${max}.`);
     return value;
   };
 
-const more =
+const repeatable =
   <T>(read: (text: string) => T) =>
   (text: string, before: readonly T[] | undefined): readonly T[] => [...(before ?? []), read(text)];
 
@@ -33,7 +33,7 @@ const interrupted = (): Promise<unknown> =>
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, resolve);
   });
 
-async function run({ port, model, behave = [], cache, json, ...options }: Given): Promise<void> {
+async function run({ port, model, behave = [], cache, json, ...options }: StartOptions): Promise<void> {
   const stop = interrupted();
   const { startFakeAisbf } = await import('../standalone/start-fake-aisbf.js');
   await using node = await startFakeAisbf({
@@ -42,17 +42,17 @@ async function run({ port, model, behave = [], cache, json, ...options }: Given)
     models: model,
     retryDelays: true,
     log: (line) => void process.stderr.write(`${line}\n`),
-    ...(cache ? {} : { responseCache: false }),
+    responseCache: cache ? undefined : false,
   });
   for (const { behaviour, provider } of behave) node.behave(behaviour, provider);
   process.stdout.write(json === true ? startedJson(node) : startedText(node));
   await stop;
 }
 
-/** Gives a command the options and the action of a start. */
+/** Adds the options and the action that start a fake node. The node runs until SIGINT or SIGTERM. */
 export function startsNode(command: Command): Command {
   return command
-    .option('--port <port>', 'port on 127.0.0.1; 0 for a free one', whole(65_535), USUAL_PORT)
+    .option('--port <port>', 'port on 127.0.0.1; 0 for a free one', integerUpTo(65_535), DEFAULT_PORT)
     .option('--release <version>', 'release of AISBF to behave like', DEFAULT_RELEASE)
     .addOption(
       new Option('--contract <contract>', 'released software, or the documented one')
@@ -60,9 +60,9 @@ export function startsNode(command: Command): Command {
         .default('aisbf-0.99'),
     )
     .option('--home <folder>', 'use the configuration in FOLDER/.aisbf, with fake providers; nothing is written there')
-    .option('--model <model>', 'one more model: rotation/ID, autoselect/ID or provider/model (repeatable)', more(String))
-    .option('--behave <behaviour>', BEHAVE_HELP, more(readBehaviour))
-    .option('--requests-per-minute <count>', 'more requests than this get a 429', whole(1_000_000))
+    .option('--model <model>', 'one more model: rotation/ID, autoselect/ID or provider/model (repeatable)', repeatable(String))
+    .option('--behave <behaviour>', BEHAVE_HELP, repeatable(readBehaviour))
+    .option('--requests-per-minute <count>', 'more requests than this get a 429', integerUpTo(1_000_000))
     .option('--no-cache', 'equal requests reach a provider each time')
     .option('--json', 'print URL, tokens and models as one line of JSON')
     .action(run);

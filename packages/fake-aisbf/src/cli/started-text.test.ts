@@ -8,7 +8,7 @@ const node = {
   user: { name: 'alice', token: 'alice-token', models: ['user-provider/personal'] },
 };
 
-test('what a person needs to call the node', () => {
+test('prints the URL, tokens, models and an example request', () => {
   expect(startedText(node)).toMatchInlineSnapshot(`
     "Fake AISBF node: http://127.0.0.1:17765
 
@@ -30,6 +30,6 @@ test('what a person needs to call the node', () => {
   `);
 });
 
-test('a model without a rotation, with a quote in its name', () => {
+test('uses the first model if there is no rotation, and escapes a quote in its name', () => {
   expect(startedText({ ...node, models: ["alpha/it's"] })).toContain(`{"model":"alpha/it'\\''s"`);
 });

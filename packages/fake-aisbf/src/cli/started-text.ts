@@ -2,21 +2,21 @@ import type { FakeAisbf } from '../standalone/fake-aisbf.js';
 
 type Started = Pick<FakeAisbf, 'url' | 'globalToken' | 'models' | 'user'>;
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+const shellQuote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
-/** A completion over a rotation where there is one: it works while one provider does. */
-function curl({ url, globalToken, models }: Started): string {
+/** Returns an example request. It prefers a rotation, which works as long as one of its providers does. */
+function curlExample({ url, globalToken, models }: Started): string {
   const model = models.find((id) => id.startsWith('rotation/')) ?? models[0];
   const body = JSON.stringify({ model, messages: [{ role: 'user', content: 'Hello' }] });
   return [
     `curl -s ${url}/api/v1/chat/completions`,
-    `-H ${quoted(`Authorization: Bearer ${globalToken}`)}`,
+    `-H ${shellQuote(`Authorization: Bearer ${globalToken}`)}`,
     `-H 'Content-Type: application/json'`,
-    `-d ${quoted(body)}`,
+    `-d ${shellQuote(body)}`,
   ].join(' \\\n    ');
 }
 
-/** What a person needs to call the node. */
+/** Returns the text printed at startup: the URL, tokens and models that a user needs to call the node. */
 export function startedText(node: Started): string {
   const { url, globalToken, models, user } = node;
   return `Fake AISBF node: ${url}
@@ -28,12 +28,12 @@ export function startedText(node: Started): string {
   user token     ${user.token}
   models         ${user.models.join('\n                 ')}
 
-  ${curl(node)}
+  ${curlExample(node)}
 
 Ctrl-C stops it.
 `;
 }
 
-/** The same for a program: one line. */
+/** Returns the same details as one line of JSON, for `--json`. */
 export const startedJson = ({ url, globalToken, models, user }: Started): string =>
   `${JSON.stringify({ url, globalToken, models, user })}\n`;

@@ -1,31 +1,31 @@
 import { type Dispatcher, request } from 'undici';
 import type { Asker, Behaviour, Reply, Request } from './behaviour.js';
 
-/** A node as somebody asks it. */
+/** The address and credentials of the node under test. */
 export interface Node {
-  /** Without a trailing slash. */
+  /** The base URL, without a trailing slash. */
   readonly url: string;
   readonly token: string;
-  /** Left out: what a user sees is not asked. */
+  /** Without a user, the requests that need a user token are skipped. */
   readonly user?: { readonly name: string; readonly token: string };
-  /** Left out: as this process connects by default. */
+  /** The default is the global dispatcher of this process. */
   readonly dispatcher?: Dispatcher;
 }
 
-/** No node knows it. */
-const STRANGER = 'aisbf-check-no-such-token';
-/** Where none is given: nobody's path is refused as everybody's is. */
-const NOBODY = 'aisbf-check-nobody';
-/** Released nodes answer nobody while one of them waits for an upstream. */
+/** No node accepts this token. */
+const UNKNOWN_TOKEN = 'aisbf-check-no-such-token';
+/** Fills `{username}` if no user is given. A node rejects the paths of unknown and existing users alike. */
+const PLACEHOLDER_USERNAME = 'aisbf-check-nobody';
+/** The timeout is long because a released node blocks all requests while it waits for a provider. */
 const TIMEOUT_MS = 60_000;
 
-/** Whether what is asked can be: some of it needs a user. */
+/** Returns false if the behaviour's request needs a user token and none was given. */
 export function canAsk(node: Node, { request: { as } }: Behaviour): boolean {
   return as !== 'user' || node.user !== undefined;
 }
 
 function tokenOf(node: Node, as: Asker): string | undefined {
-  if (as === 'stranger') return STRANGER;
+  if (as === 'stranger') return UNKNOWN_TOKEN;
   if (as === 'global') return node.token;
   return as === 'user' ? node.user?.token : undefined;
 }
@@ -39,7 +39,7 @@ function headersOf(node: Node, { as, header, body }: Request): Record<string, st
   };
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -47,20 +47,20 @@ function parsed(text: string): unknown {
   }
 }
 
-/** Tokens are in no answer that a node should give; should it give one all the same, nobody is to read it here. */
-function redacted(node: Node, text: string): string {
+/** Masks our tokens, in case a node includes one in its response. */
+function redactTokens(node: Node, text: string): string {
   return [node.token, node.user?.token ?? ''].filter((token) => token !== '').reduce((rest, token) => rest.replaceAll(token, '***'), text);
 }
 
 const first = (value: string | string[] | undefined): string | undefined => (Array.isArray(value) ? value[0] : value);
 
 /**
- * What a node answers.
- * @throws where it gives no answer
+ * Sends one request to the node and returns the response, with tokens masked.
+ * @throws if the node does not respond
  */
 export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
   const { method = wanted.body === undefined ? 'GET' : 'POST' } = wanted;
-  const path = wanted.path.replace('{username}', encodeURIComponent(node.user?.name ?? NOBODY));
+  const path = wanted.path.replace('{username}', encodeURIComponent(node.user?.name ?? PLACEHOLDER_USERNAME));
   const { statusCode, headers, body } = await request(`${node.url}${path}`, {
     method,
     headers: headersOf(node, wanted),
@@ -69,14 +69,14 @@ export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
     bodyTimeout: TIMEOUT_MS,
     ...(node.dispatcher === undefined ? {} : { dispatcher: node.dispatcher }),
   });
-  const text = redacted(node, await body.text());
+  const text = redactTokens(node, await body.text());
   const location = first(headers['location']);
-  return { status: statusCode, text, json: parsed(text), ...(location === undefined ? {} : { location: redacted(node, location) }) };
+  return { status: statusCode, text, json: tryParseJson(text), ...(location === undefined ? {} : { location: redactTokens(node, location) }) };
 }
 
 /**
- * What a node shows of a behaviour; undefined where it has nothing to show it on.
- * @throws where it gives no answer
+ * Sends the request of a behaviour and returns the normalised response. Returns undefined if the node has nothing configured that shows it.
+ * @throws if the node does not respond
  */
 export async function seen(node: Node, { request: wanted, show }: Behaviour): Promise<string | undefined> {
   return show(await responseOf(node, wanted));

@@ -1,45 +1,45 @@
-/** Who asks: nobody (no token), somebody with a token that no node knows, a global token, a user with a token of the database. */
+/** The token that a request carries: none (`nobody`), an unknown one (`stranger`), a global one, or a user's token from the database. */
 export type Asker = 'nobody' | 'stranger' | 'global' | 'user';
 
 /** One request. `{username}` in the path stands for the user's name. */
 export interface Request {
   readonly as: Asker;
   readonly path: string;
-  /** Default GET; POST where there is a body. */
+  /** The default is GET, or POST if there is a body. */
   readonly method?: 'GET' | 'POST' | 'HEAD' | 'OPTIONS';
   readonly body?: string;
-  /** Instead of the usual `Authorization: Bearer TOKEN`; `{token}` stands for the token. */
+  /** Replaces `Authorization: Bearer TOKEN`. `{token}` stands for the token. */
   readonly header?: readonly [name: string, value: string];
 }
 
 export interface Reply {
   readonly status: number;
   readonly text: string;
-  /** Undefined where the body is no JSON. */
+  /** The parsed body, or undefined if it is not JSON. */
   readonly json: unknown;
-  /** Where it sends whoever asks instead. */
+  /** The `Location` header of a redirect. */
   readonly location?: string;
 }
 
 /**
- * Something that a node can be asked without reaching a provider, without writing anything, and without freezing anything in its memory; and
- * how its answer is written down, free of what differs from cluster to cluster.
+ * One conformance test: a request, and a function that normalises the response so that it can be compared with a recorded release.
+ * The request has no side effects: it reaches no provider, writes nothing and fills none of the node's in-memory caches.
  */
 export interface Behaviour {
   readonly id: string;
-  /** What is asked, not what is answered: that is the release's. */
+  /** Describes the request. The expected response depends on the release. */
   readonly title: string;
-  /** Sections of `docs/internals/aisbf`. */
+  /** The sections of `docs/internals/aisbf` that document it. */
   readonly citation: string;
   readonly request: Request;
-  /** Undefined where this cluster has nothing to show it on. */
+  /** Returns the response without cluster-specific details, or undefined if the cluster has nothing configured that shows the behaviour. */
   show(reply: Reply): string | undefined;
 }
 
-/** Status and body as they are. */
+/** Formats the status and the unchanged body. */
 export const whole = ({ status, text }: Reply): string => (text === '' ? String(status) : `${status} ${text}`);
 
 type Part = Pick<Behaviour, 'id' | 'title' | 'citation' | 'request'>;
 
-/** A behaviour whose answer holds nothing of the cluster's own. */
+/** Defines a behaviour. The default `show` suits responses that contain nothing cluster-specific. */
 export const behaviour = (part: Part, show: Behaviour['show'] = whole): Behaviour => ({ ...part, show });

@@ -1,28 +1,31 @@
 import { type Reply, whole } from './behaviour.js';
 import type { Release } from './releases.js';
 
-/** What `GET /health` with the token says of whoever is to be asked; but for `open` there is nothing to compare. */
+/** The result of the access check, a `GET /health` with the user's global token. A node is compared with releases only if it is `open`. */
 export type Door =
-  /** It lets in, or answers what no release does: that shows in the comparison. */
+  /** The token was accepted, or the response matches no release, which the comparison will show. */
   | 'open'
   | 'token-unknown'
   | 'token-of-a-user'
-  /** Something on the way took the Authorization header out. */
+  /** A proxy removed the Authorization header. */
   | 'token-lost'
+  /** The response is a redirect. */
   | 'elsewhere'
+  /** A gateway responded with 502, 503 or 504. */
   | 'gateway'
+  /** The server does not look like an AISBF node. */
   | 'no-node';
 
-/** In the words of the releases that were seen, wherever they have any. */
+/** Classifies the response to the access check, first by comparing it with the recorded responses of the releases. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
-  const said = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === whole(reply));
-  if (said('health-global')) return 'open';
-  if (said('health-stranger')) return 'token-unknown';
-  if (said('health-user')) return 'token-of-a-user';
-  if (said('health-nobody')) return 'token-lost';
+  const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === whole(reply));
+  if (matchesRecorded('health-global')) return 'open';
+  if (matchesRecorded('health-stranger')) return 'token-unknown';
+  if (matchesRecorded('health-user')) return 'token-of-a-user';
+  if (matchesRecorded('health-nobody')) return 'token-lost';
   if (reply.status >= 300 && reply.status < 400) return 'elsewhere';
   if (typeof reply.json === 'object' && reply.json !== null) return 'open';
-  // A released node's own 500 is no JSON either.
+  // A released node's own 500 is not JSON either.
   if (reply.status === 500) return 'open';
   return [502, 503, 504].includes(reply.status) ? 'gateway' : 'no-node';
 }

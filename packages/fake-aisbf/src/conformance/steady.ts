@@ -2,12 +2,12 @@ import { type Node, responseOf } from './ask-node.js';
 import type { Behaviour } from './behaviour.js';
 import type { Sight } from './verify.js';
 
-/** Behind one address there are rarely more nodes that take turns than this. */
-const TIMES = 3;
+/** A load balancer rarely alternates between more nodes than this. */
+const REPETITIONS = 3;
 
-/** Whether a node shows the same each time; no answer says nothing against it. */
+/** Returns whether repeated requests get the same response. A failed request does not count as a difference. */
 async function isSteady(node: Node, { request, show }: Behaviour, seen: string): Promise<boolean> {
-  for (let time = 0; time < TIMES; time += 1) {
+  for (let time = 0; time < REPETITIONS; time += 1) {
     const shown = await responseOf(node, request).then(show, () => seen);
     if (shown !== seen) return false;
   }
@@ -15,8 +15,8 @@ async function isSteady(node: Node, { request, show }: Behaviour, seen: string):
 }
 
 /**
- * Asks again for some behaviours, those that depart from a release: an address that answers now so, now otherwise is of several nodes, and
- * what one of them showed is no departure of the one that is asked for.
+ * Repeats the requests of the behaviours in `ids`, which differ from a release, and marks those whose response varies as `unsteady`.
+ * A varying response means that the address leads to several nodes, so the difference cannot be attributed to the node under test.
  */
 export async function steadied(
   node: Node,
@@ -27,8 +27,8 @@ export async function steadied(
   const kept: Sight[] = [];
   for (const sight of sights) {
     const behaviour = behaviours.find(({ id }) => id === sight.id);
-    const doubtful = sight.seen !== undefined && behaviour !== undefined && ids.has(sight.id);
-    if (doubtful && !(await isSteady(node, behaviour, sight.seen)))
+    const needsRepeat = sight.seen !== undefined && behaviour !== undefined && ids.has(sight.id);
+    if (needsRepeat && !(await isSteady(node, behaviour, sight.seen)))
       kept.push({ ...sight, seen: undefined, gap: 'unsteady', why: `${sight.seen}, and something else at a second request` });
     else kept.push(sight);
   }

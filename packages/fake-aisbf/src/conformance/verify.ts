@@ -2,10 +2,10 @@ import { canAsk, type Node, responseOf } from './ask-node.js';
 import type { Asker, Behaviour } from './behaviour.js';
 import type { Release } from './releases.js';
 
-/** Why there is nothing to see of a behaviour. */
+/** The reason why a behaviour could not be observed. */
 export type Gap = 'needs-user' | 'none-here' | 'limited' | 'no-answer' | 'given-up' | 'unsteady';
 
-/** What came of asking for one behaviour; `seen` is undefined where it could not be asked, and `gap` and `why` say why. */
+/** The observation of one behaviour. `seen` is the normalised response; if it is undefined, `gap` and `why` give the reason. */
 export interface Sight {
   readonly id: string;
   readonly title: string;
@@ -16,7 +16,7 @@ export interface Sight {
   readonly why?: string;
 }
 
-/** One behaviour in which a node is not like a release. */
+/** A behaviour in which a node differs from a release. */
 export interface Departure {
   readonly id: string;
   readonly title: string;
@@ -25,79 +25,80 @@ export interface Departure {
   readonly seen: string;
 }
 
+/** The comparison of a node with the release `name`: `same` out of `of` compared behaviours match. */
 export interface Likeness {
   readonly name: string;
   readonly same: number;
   readonly of: number;
   readonly departures: readonly Departure[];
-  /** How many facts it takes to explain the departures: that a node does not know the user is one, however often it is met. */
+  /** The number of independent differences. All rejections of the user's token as unknown count as one. */
   readonly facts: number;
 }
 
-/** So many requests in a row without an answer, and a node is asked no more. */
-const TIMEOUT = 3;
+/** The remaining behaviours are skipped after this many consecutive requests without a response. */
+const MAX_CONSECUTIVE_FAILURES = 3;
 
-/** Asks a node for every behaviour, one after the other: it may be somebody's production. */
+/** Observes every behaviour on a node. Requests are sent one at a time, because the node may be in production. */
 export async function look(
   node: Node,
   behaviours: readonly Behaviour[],
-  told: (sight: Sight) => void = () => undefined,
+  onObserved: (sight: Sight) => void = () => undefined,
 ): Promise<readonly Sight[]> {
   const sights: Sight[] = [];
-  let silent = 0;
+  let consecutiveFailures = 0;
   for (const behaviour of behaviours) {
-    const sight = silent < TIMEOUT ? await lookAt(node, behaviour) : gapOf(behaviour, 'given-up', 'skipped: the node no longer responds');
-    if (sight.gap === 'no-answer') silent += 1;
-    else if (sight.seen !== undefined) silent = 0;
+    const sight = consecutiveFailures < MAX_CONSECUTIVE_FAILURES ? await observe(node, behaviour) : gapOf(behaviour, 'given-up', 'skipped: the node no longer responds');
+    if (sight.gap === 'no-answer') consecutiveFailures += 1;
+    else if (sight.seen !== undefined) consecutiveFailures = 0;
     sights.push(sight);
-    told(sight);
+    onObserved(sight);
   }
   return sights;
 }
 
-const named = ({ id, title, citation, request: { as } }: Behaviour) => ({ id, title, citation, as });
-const gapOf = (behaviour: Behaviour, gap: Gap, why: string): Sight => ({ ...named(behaviour), seen: undefined, gap, why });
+const identify = ({ id, title, citation, request: { as } }: Behaviour) => ({ id, title, citation, as });
+const gapOf = (behaviour: Behaviour, gap: Gap, why: string): Sight => ({ ...identify(behaviour), seen: undefined, gap, why });
 
-async function lookAt(node: Node, behaviour: Behaviour): Promise<Sight> {
+async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
   if (!canAsk(node, behaviour)) return gapOf(behaviour, 'needs-user', 'needs a user: --user-token and --username');
   try {
     const reply = await responseOf(node, behaviour.request);
-    // Nothing that is asked reaches a provider: whoever limits, limits us.
+    // None of these requests reaches a provider, so a 429 means that we are being rate-limited.
     if (reply.status === 429) return gapOf(behaviour, 'limited', 'it rate-limits requests (429)');
     const shown = behaviour.show(reply);
-    return shown === undefined ? gapOf(behaviour, 'none-here', 'the node has none to show it on') : { ...named(behaviour), seen: shown };
+    return shown === undefined ? gapOf(behaviour, 'none-here', 'the node has nothing configured to test it with') : { ...identify(behaviour), seen: shown };
   } catch (error) {
     return gapOf(behaviour, 'no-answer', error instanceof Error ? error.message : String(error));
   }
 }
 
-const strangersResponse = (sights: readonly Sight[]): string | undefined => sights.find(({ id }) => id === 'health-stranger')?.seen;
+const unknownTokenResponse = (sights: readonly Sight[]): string | undefined => sights.find(({ id }) => id === 'health-stranger')?.seen;
 
-/** Whether a node answers the user's token as it answers one that nobody has. */
+/** Returns whether the node responds to the user's token as it does to an unknown token. */
 export function userUnknown(sights: readonly Sight[]): boolean {
   const user = sights.find(({ id }) => id === 'health-user')?.seen;
-  return user !== undefined && user === strangersResponse(sights);
+  return user !== undefined && user === unknownTokenResponse(sights);
 }
 
-/** How a node compares with a release. What could not be seen, or was never seen of the release, counts neither way. */
+/** Compares a node with a release. Behaviours that were not observed on both are ignored. */
 export function compareWith({ name, behaviours }: Release, sights: readonly Sight[]): Likeness {
-  const judged = sights.flatMap(({ id, title, citation, as, seen: now }) => {
+  const compared = sights.flatMap(({ id, title, citation, as, seen: now }) => {
     const expected = behaviours[id];
     return now === undefined || expected === undefined ? [] : [{ as, departure: { id, title, citation, expected, seen: now } }];
   });
-  const departing = judged.filter(({ departure: { expected, seen } }) => expected !== seen);
-  const refused = strangersResponse(sights);
-  const others = departing.filter(({ as, departure: { seen } }) => as !== 'user' || seen !== refused).length;
+  const departing = compared.filter(({ departure: { expected, seen } }) => expected !== seen);
+  const refused = unknownTokenResponse(sights);
+  const otherDifferences = departing.filter(({ as, departure: { seen } }) => as !== 'user' || seen !== refused).length;
   return {
     name,
-    same: judged.length - departing.length,
-    of: judged.length,
+    same: compared.length - departing.length,
+    of: compared.length,
     departures: departing.map(({ departure }) => departure),
-    facts: others + (others < departing.length ? 1 : 0),
+    facts: otherDifferences + (otherDifferences < departing.length ? 1 : 0),
   };
 }
 
-/** Releases by likeness, the likest first; of equals the newest. */
+/** Ranks the releases by their similarity to the node, most similar first. Ties go to the newest release. */
 export function likest(releases: readonly Release[], sights: readonly Sight[]): readonly Likeness[] {
   return [...releases]
     .reverse()
@@ -105,7 +106,7 @@ export function likest(releases: readonly Release[], sights: readonly Sight[]): 
     .sort((left, right) => left.facts - right.facts || right.same - left.same);
 }
 
-/** What two releases were seen to answer differently, by id. */
+/** Returns the ids of the behaviours in which two releases differ. */
 export function tellingApart(left: Release, right: Release): readonly string[] {
   return Object.keys(left.behaviours).filter((id) => left.behaviours[id] !== right.behaviours[id]);
 }

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Nothing of a lab listens anywhere else. */
+/** Every server of a lab (a local test cluster) listens on this address only. */
 export const LOOPBACK = '127.0.0.1';
 
-/** Whether this machine lets us dial from that address: all of 127.0.0.0/8 on Linux, only 127.0.0.1 elsewhere. */
+/** Returns whether a socket can be bound to the address. Linux allows all of 127.0.0.0/8; other systems allow only 127.0.0.1. */
 export async function canBind(address: string): Promise<boolean> {
   const server = createServer();
   try {

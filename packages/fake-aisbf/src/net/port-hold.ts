@@ -4,17 +4,17 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from './loopback.js';
 
-/** A port that the system gives to nobody else, while whoever knows its number can listen on it. */
+/** A reserved port: the system does not assign it as a free port, but a server that knows its number can listen on it. */
 export interface PortHold {
   readonly port: number;
   release(): void;
 }
 
-/** A connection that happened to leave from a port while nobody held it is over by then. */
-const TIMEOUT_MS = 10_000;
+/** An outgoing connection may have taken the port while it was not reserved. It should have ended within this time. */
+const PORT_BUSY_TIMEOUT_MS = 10_000;
 
-async function connected(options: Parameters<typeof dial>[0]): Promise<Socket> {
-  const deadline = Date.now() + TIMEOUT_MS;
+async function dialWithRetries(options: Parameters<typeof dial>[0]): Promise<Socket> {
+  const deadline = Date.now() + PORT_BUSY_TIMEOUT_MS;
   for (;;) {
     try {
       return await dial(options);
@@ -33,30 +33,30 @@ async function dial(options: { host: string; port: number; localAddress: string;
 }
 
 const PORT_RANGE = '/proc/sys/net/ipv4/ip_local_port_range';
-/** More than containers of one test run publish. */
-const DOCKER_TAKES = 4_096;
+/** This is more ports than the containers of one test run publish. */
+const PORTS_LEFT_TO_DOCKER = 4_096;
 const MAX_DRAWS = 50;
 
 /**
- * A port of ours that Docker will not come to soon. It publishes ports in turn, from the lowest that the system gives out, and binds them
- * as a server does: a hold does not keep it off.
+ * Connects from a port that Docker will not use soon. Docker publishes ports in order, from the bottom of the ephemeral range, and binds them
+ * as a server does, so our reservation would not stop it.
  */
-async function connectedBeyondDocker(options: Parameters<typeof dial>[0]): Promise<Socket> {
+async function dialAboveDockerPorts(options: Parameters<typeof dial>[0]): Promise<Socket> {
   const range = await readFile(PORT_RANGE, 'utf8').catch(() => undefined); // Only Linux has it.
-  const lowest = range === undefined ? 0 : Number.parseInt(range, 10) + DOCKER_TAKES;
-  let socket = await connected(options);
+  const lowest = range === undefined ? 0 : Number.parseInt(range, 10) + PORTS_LEFT_TO_DOCKER;
+  let socket = await dialWithRetries(options);
   for (let draws = 1; draws < MAX_DRAWS && (socket.localPort ?? 0) < lowest; draws++) {
     socket.on('error', () => undefined).resetAndDestroy();
-    socket = await connected(options);
+    socket = await dialWithRetries(options);
   }
   return socket;
 }
 
 /**
- * Keeps a loopback port for later. A connection of our own leaves from that port: it is then taken for everybody who asks for any free
- * port, connecting to it is refused, and listening on it still works (servers set SO_REUSEADDR). So a closed port can be opened
- * again, and a server started on a port chosen before, with no moment in which it could be lost.
- * @param port the one to keep; a free one if left out
+ * Reserves a loopback port by opening an outgoing connection from it. The system then does not assign it as a free port, and connections to it
+ * are refused, but a server can still listen on it (servers set SO_REUSEADDR). This lets a server start or restart on a known port without
+ * a race against other processes.
+ * @param port the port to reserve; the default is any free port
  * @param host an address of this machine
  */
 export async function holdPort(port?: number, host: string = LOOPBACK): Promise<PortHold> {
@@ -65,7 +65,7 @@ export async function holdPort(port?: number, host: string = LOOPBACK): Promise<
   sink.listen(0, host);
   await once(sink, 'listening');
   const from = { host, port: portOf(sink.address()), localAddress: host };
-  const holding = port === undefined ? connectedBeyondDocker(from) : connected({ ...from, localPort: port });
+  const holding = port === undefined ? dialAboveDockerPorts(from) : dialWithRetries({ ...from, localPort: port });
   const socket = await holding.catch((cause: unknown) => {
     sink.close();
     throw new Error(`Failed to hold port ${port}: it is in use. Please free it or choose another.`, { cause });

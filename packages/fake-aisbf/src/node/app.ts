@@ -12,31 +12,31 @@ import { mediaRoutes } from './routes-media.js';
 import { NotAuthenticated } from './user-listings.js';
 
 const withVary = (response: Response, origin: string | undefined): Response => {
-  // Everything that reached the router varies by origin; some chats by cookie as well, and say so themselves.
+  // Every response from the router varies by origin. Some chat responses have already set `Vary: Cookie`.
   response.headers.set('vary', ['Origin', response.headers.get('vary')].filter(Boolean).join(', '));
   if (origin !== undefined) response.headers.set('access-control-allow-origin', '*');
   return response;
 };
 
-/** The text a released node answers when something got out of hand: no vary header, no JSON. */
+/** A released node responds to an unhandled exception with plain text and no Vary header. */
 const internalError = (): Response =>
   new Response('Internal Server Error', { status: 500, headers: { 'content-type': 'text/plain; charset=utf-8' } });
 
 function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response {
   const origin = c.req.header('origin');
   if (error instanceof HttpError) {
-    // The release's handler for 404 drops the detail, whatever it said.
+    // The release's 404 handler replaces every detail with the same text.
     const detail = error.status === 404 ? 'Not found' : error.detail;
-    const headers = error.executed ? { vary: 'Cookie' } : undefined;
-    return withVary(Response.json({ detail }, { status: error.status, ...(headers ? { headers } : {}) }), origin);
+    const headers: Record<string, string> = error.executed ? { vary: 'Cookie' } : {};
+    return withVary(Response.json({ detail }, { status: error.status, headers }), origin);
   }
   if (error instanceof NotAuthenticated) return withVary(Response.json({ error: error.message }, { status: 401 }), origin);
   node.log(`Exception in ASGI application: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   return internalError();
 }
 
-/** Paths with other methods than the one asked for: 405 that names them. Paths unknown: 404. */
-function fallbacks(app: Hono<Env>): void {
+/** Responds with 405 and the allowed methods on a known path, and with 404 on any other path. */
+function addFallbackRoutes(app: Hono<Env>): void {
   const methods = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {
     if (method !== 'ALL') methods.set(path, (methods.get(path) ?? new Set()).add(method));
@@ -48,7 +48,7 @@ function fallbacks(app: Hono<Env>): void {
   app.all('*', () => Response.json({ detail: 'Not found' }, { status: 404 }));
 }
 
-/** The node's HTTP surface: authentication, tiers, client limits, routes, in the release's order. */
+/** Creates the fake node's HTTP app. As in released AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
 export function makeApp(node: FakeNode): Hono<Env> {
   const app = new Hono<Env>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
@@ -79,13 +79,11 @@ export function makeApp(node: FakeNode): Hono<Env> {
   listingRoutes(app, node);
   mcpRoutes(app, node);
   dashboardRoutes(app, node);
-  fallbacks(app);
+  addFallbackRoutes(app);
   return app;
 }
 
-/**
- * Hono answers HEAD by GET; the released node answers 405 to it, like to OPTIONS. So HEAD goes in as OPTIONS and loses its body.
- */
+/** Returns the app's fetch handler. Hono treats HEAD as GET, but a released node returns 405, as for OPTIONS, so HEAD is routed as OPTIONS. */
 export function fetchOf(app: Hono<Env>): (request: Request) => Promise<Response> {
   return async (request) => {
     if (request.method !== 'HEAD') return app.fetch(request);

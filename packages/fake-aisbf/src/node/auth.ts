@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Caller } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
 
-/** Who a request is from, once it was let in. */
+/** The identity of an accepted request. */
 export interface Session extends Caller {
   readonly isGlobalToken: boolean;
   readonly isAdmin: boolean;
@@ -21,27 +21,27 @@ export interface AuthRequest {
 export interface AuthSettings {
   readonly enabled: boolean;
   readonly tokens: readonly string[];
-  /** The playbook's node answers `/health` to anybody. */
+  /** True if `/health` needs no token, as AISBF's documentation (the `playbook` contract) describes. */
   readonly openHealth: boolean;
 }
 
 const anonymous: Session = { userId: null, tokenId: null, isGlobalToken: false, isAdmin: false };
 const refuse = (status: 401 | 403, error: string): AuthDecision => ({ letIn: false, status, error });
 
-function isOpen({ method, path }: AuthRequest, settings: AuthSettings): boolean {
+function isPublicPath({ method, path }: AuthRequest, settings: AuthSettings): boolean {
   if (path === '/' || path === '/favicon.ico') return true;
   if (['/dashboard', '/auth/', '/api/webhooks/', '/.well-known/'].some((prefix) => path.startsWith(prefix))) return true;
   if (settings.openHealth && path === '/health') return true;
   return method === 'GET' && (path === '/api/models' || path === '/api/v1/models');
 }
 
-function equal(a: string, b: string): boolean {
+function constantTimeEqual(a: string, b: string): boolean {
   const [left, right] = [Buffer.from(a), Buffer.from(b)];
   return left.length === right.length && timingSafeEqual(left, right);
 }
 
-/** A user's token is for the user's own paths only, exactly as the user is spelt, and within its scope. */
-function decideUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
+/** A user's token is valid only on that user's paths (the name is case-sensitive), and only within its scope. */
+function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
   const [, kind, u, username] = path.split('/');
   if (u !== 'u' || (kind !== 'api' && kind !== 'mcp')) return refuse(403, 'User tokens cannot access global endpoints.');
   if (owner.username !== username) return refuse(403, 'You can only access your own user-specific endpoints.');
@@ -52,23 +52,23 @@ function decideUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
 }
 
 /**
- * The release's two middlewares in one. The database is asked only for tokens that are not global: its loss leaves global tokens working.
- * @throws what the database throws; a client sees 500 text then, for unknown tokens too.
+ * Decides whether a request is allowed, combining the release's two middlewares. Global tokens need no query, so they survive a database outage.
+ * @throws if the database fails; the client then gets a plain-text 500, even for an unknown token
  */
 export async function authorize(request: AuthRequest, settings: AuthSettings, database: NodeDatabase): Promise<AuthDecision> {
-  if (!settings.enabled || isOpen(request, settings)) return { letIn: true, session: anonymous };
+  if (!settings.enabled || isPublicPath(request, settings)) return { letIn: true, session: anonymous };
   const scheme = 'Bearer ';
   if (!request.authorization.startsWith(scheme)) return refuse(401, 'Missing or invalid Authorization header.');
   const token = request.authorization.slice(scheme.length);
-  if (settings.tokens.some((known) => equal(known, token))) {
+  if (settings.tokens.some((known) => constantTimeEqual(known, token))) {
     if (/^\/(api|mcp)\/u\//.test(request.path)) return refuse(403, 'Global tokens cannot access user-specific endpoints.');
     return { letIn: true, session: { ...anonymous, isGlobalToken: true, isAdmin: true } };
   }
   const owner = await database.tokenOwner(token);
-  return owner === undefined ? refuse(403, 'Invalid authentication token') : decideUser(request, owner);
+  return owner === undefined ? refuse(403, 'Invalid authentication token') : authorizeUser(request, owner);
 }
 
-/** Paths that the tier middleware leaves alone: every GET ending in `/models`, the dashboard, MCP. */
+/** Returns whether the account tier check skips the request: any GET ending in `/models`, the dashboard and MCP. */
 export function isTierExempt({ method, path }: Pick<AuthRequest, 'method' | 'path'>): boolean {
   if (method === 'GET' && /\/models\/?$/.test(path)) return true;
   return path === '/' || ['/dashboard', '/mcp', '/auth/', '/.well-known/'].some((prefix) => path.startsWith(prefix));

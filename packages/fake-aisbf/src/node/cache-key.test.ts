@@ -9,7 +9,7 @@ const input = (more: Partial<CacheKeyInput> = {}): CacheKeyInput => ({
 });
 
 // The hashes come from Python's hashlib and json.
-describe('the key of a response', () => {
+describe('the cache key of a response', () => {
   test('a direct call has the provider endpoint in it', () => {
     const key = cacheKey(input({ endpoint: 'http://127.0.0.1:19003/v1', model: 'm1' }));
     expect(key).toBe('endpoint:http://127.0.0.1:19003/v1|model:m1|msgs:6f24fcfe2f4a1d12|temp:1.0');

@@ -5,19 +5,19 @@ import { dumps, floatText, repr, roundHalfEven } from './python.js';
 export interface CacheKeyInput {
   /** The provider's endpoint for a direct call, '' for rotations and autoselects. */
   readonly endpoint: string;
-  /** The bare model, rotation or autoselect id; '' for an autoselect's own selection call over a rotation. */
+  /** The id of the model, rotation or autoselect, without a prefix. It is '' when an autoselect sends its selection prompt to a rotation. */
   readonly model: string;
   readonly messages: readonly Json[];
   /** Missing means 1.0; null is printed as Python's None. */
   readonly temperature?: number | null;
-  readonly maxTokens?: number | null;
-  readonly tools?: Json;
-  readonly toolChoice?: Json;
+  readonly maxTokens?: number | null | undefined;
+  readonly tools?: Json | undefined;
+  readonly toolChoice?: Json | undefined;
 }
 
 const md5 = (text: string): string => createHash('md5').update(text, 'utf8').digest('hex');
 
-/** Of a list of parts only the texts count, joined by blanks: images are not in the key. */
+/** Joins the text parts of a message with spaces. Images are not part of the key. */
 function contentText(content: Json | undefined): string {
   if (typeof content === 'string') return content;
   if (!isList(content)) return repr(content);
@@ -41,7 +41,7 @@ function toolChoiceText(choice: Json): string {
   return typeof choice === 'string' ? choice : md5(dumps(choice, { sortKeys: true })).slice(0, 8);
 }
 
-/** The response cache's key without its prefix (docs/internals/aisbf 5.3). */
+/** Computes the key of a cached response as released AISBF does, without the Redis prefix (docs/internals/aisbf 5.3). */
 export function cacheKey(input: CacheKeyInput): string {
   const parts = [
     `endpoint:${input.endpoint}`,

@@ -2,24 +2,24 @@ import type { AisbfConfig } from './config.js';
 import { MemoryStore } from './memory-store.js';
 import { openRedis } from './redis-store.js';
 
-/** The cache of provider states. Redis shares it among nodes; anything else is this node's own. */
+/** The cache of provider states. With Redis, all nodes share it; any other backend is local to the node. */
 export interface CacheManager {
   readonly backend: 'redis' | 'local';
-  /** The stored value, undefined where there is none or the cache does not answer. */
+  /** Returns the stored value, or undefined if there is none or the cache is unavailable. */
   get(key: string): Promise<unknown>;
   set(key: string, value: number | boolean, ttlSeconds: number): Promise<void>;
   delete(key: string): Promise<void>;
   close(): void;
 }
 
-/** Values are marked by a zero byte, then JSON. */
-const mark = '\0';
+/** A stored value is a zero byte followed by JSON. */
+const JSON_PREFIX = '\0';
 
 function parse(text: string | null): unknown {
-  return text?.startsWith(mark) ? JSON.parse(text.slice(mark.length)) : undefined;
+  return text?.startsWith(JSON_PREFIX) ? JSON.parse(text.slice(JSON_PREFIX.length)) : undefined;
 }
 
-function local(): CacheManager {
+function localCache(): CacheManager {
   const store = new MemoryStore<number | boolean>();
   return {
     backend: 'local',
@@ -30,11 +30,11 @@ function local(): CacheManager {
   };
 }
 
-/** Opens the backend of `cache`. A released node asks for it at first use; here at start, with the same outcome. */
+/** Opens the backend configured under `cache`. A released node connects at first use; the fake connects at startup, with the same outcome. */
 export async function openCacheManager(settings: AisbfConfig['cache'], log: (line: string) => void): Promise<CacheManager> {
   if (settings.type !== 'redis') {
     log(`Cache manager initialized with ${settings.type} backend`);
-    return local();
+    return localCache();
   }
   const prefix = settings.redis_key_prefix;
   try {
@@ -43,12 +43,12 @@ export async function openCacheManager(settings: AisbfConfig['cache'], log: (lin
     return {
       backend: 'redis',
       get: async (key) => parse(await redis.get(prefix + key)),
-      set: (key, value, ttl) => redis.set(prefix + key, mark + JSON.stringify(value), ttl),
+      set: (key, value, ttl) => redis.set(prefix + key, JSON_PREFIX + JSON.stringify(value), ttl),
       delete: (key) => redis.delete(prefix + key),
       close: () => redis.close(),
     };
   } catch (error) {
     log(`Redis cache initialization failed, falling back to SQLite: ${error instanceof Error ? error.message : String(error)}`);
-    return local();
+    return localCache();
   }
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 
-/** The configuration files of a node, as far as the fake reads them. Unknown keys are kept: some listings show them. */
+// These schemas cover the parts of AISBF's configuration files that the fake reads. They keep unknown keys, because some listings show them.
 
 const model = z.looseObject({ name: z.string(), context_size: z.number().nullish(), context_length: z.number().nullish() });
 
@@ -93,7 +93,7 @@ export type AisbfConfig = z.infer<typeof aisbf>;
 export interface NodeConfig {
   readonly home: string;
   readonly aisbf: AisbfConfig;
-  /** Signs the dashboard's sessions; made up where no file lies there. */
+  /** Signs the dashboard's session cookies. It is random if the key file is missing. */
   readonly sessionSecret: string;
   readonly providers: ReadonlyMap<string, ProviderConfig>;
   readonly rotations: ReadonlyMap<string, RotationConfig>;
@@ -108,16 +108,16 @@ function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (cause) {
-    throw new Error(`Failed to read ${path}: it is no JSON or not there. Please repair it.`, { cause });
+    throw new Error(`Failed to read ${path}: it is missing or not valid JSON. Please repair it.`, { cause });
   }
 }
 
-const optional = (path: string): unknown => (existsSync(path) ? readJson(path) : {});
+const readOptionalJson = (path: string): unknown => (existsSync(path) ? readJson(path) : {});
 
-/** Broken rotations do not stop a released node: it keeps them aside and starts with none. */
+/** A released node renames an invalid rotations.json and starts without rotations. */
 function setAsideBrokenRotations(path: string, log: (line: string) => void): void {
   try {
-    rotationsFile.parse(optional(path));
+    rotationsFile.parse(readOptionalJson(path));
   } catch (cause) {
     const aside = `${path}.corrupted.${Math.floor(Date.now() / 1000)}`;
     renameSync(path, aside);
@@ -127,7 +127,7 @@ function setAsideBrokenRotations(path: string, log: (line: string) => void): voi
 
 const readSecret = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8').trim() : randomBytes(32).toString('hex'));
 
-/** What the files of `$HOME/.aisbf` hold, as JSON; `{}` where a file is missing. */
+/** The parsed JSON files in `$HOME/.aisbf`. A missing file is `{}`. */
 export interface NodeFiles {
   readonly aisbf: unknown;
   readonly providers: unknown;
@@ -135,9 +135,9 @@ export interface NodeFiles {
   readonly autoselect: unknown;
 }
 
-/** Reads `$HOME/.aisbf/*.json`. @throws where one is no JSON */
+/** Reads `$HOME/.aisbf/*.json`. @throws if a file is not valid JSON */
 export function readNodeFiles(home: string): NodeFiles {
-  const read = (name: string): unknown => optional(join(home, '.aisbf', name));
+  const read = (name: string): unknown => readOptionalJson(join(home, '.aisbf', name));
   return {
     aisbf: read('aisbf.json'),
     providers: read('providers.json'),
@@ -146,7 +146,7 @@ export function readNodeFiles(home: string): NodeFiles {
   };
 }
 
-/** @throws where a file does not hold what a node needs */
+/** Validates the files and applies the defaults. @throws if a file is invalid */
 export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<NodeConfig, 'home' | 'sessionSecret'>): NodeConfig {
   const { rotations, notifyerrors } = rotationsFile.parse(files.rotations);
   return {
@@ -161,7 +161,7 @@ export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<Nod
   };
 }
 
-/** Reads `$HOME/.aisbf` once. @throws when aisbf, providers or autoselect are broken, as a released node refuses to start. */
+/** Reads `$HOME/.aisbf`. @throws if the aisbf, providers or autoselect file is invalid, in which case a released node does not start either */
 export function readNodeConfig(home: string, log: (line: string) => void): NodeConfig {
   const folder = join(home, '.aisbf');
   const sessionSecret = readSecret(join(folder, 'session_secret.key'));
@@ -175,7 +175,7 @@ const userProvider = provider.extend({
   api_key_required: z.boolean().default(false),
 });
 
-/** A user's own configuration, as the database holds it. undefined where it is not of the kind. */
+/** These functions parse a user's configuration from the database. They return undefined if it is invalid. */
 export const parseUserProvider = (config: unknown): ProviderConfig | undefined => userProvider.safeParse(config).data;
 export const parseUserRotation = (config: unknown): RotationConfig | undefined => rotation.safeParse(config).data;
 export const parseUserAutoselect = (config: unknown): AutoselectConfig | undefined => autoselect.safeParse(config).data;

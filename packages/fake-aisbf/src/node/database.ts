@@ -1,4 +1,4 @@
-/** What a node asks of its database. MySQL and SQLite answer alike but for the case of tokens. */
+// This file holds the fake node's queries. They behave the same on MySQL and SQLite, except for the case sensitivity of tokens.
 
 export interface TokenOwner {
   readonly userId: number;
@@ -35,7 +35,7 @@ export interface UsageRow {
 export type SqlValue = string | number | null;
 export type SqlRow = Readonly<Record<string, unknown>>;
 
-/** One statement; the driver behind it decides how long a connection lives. */
+/** Runs single statements. The implementation decides how long a connection lives. */
 export interface Sql {
   readonly backend: 'mysql' | 'sqlite';
   query(sql: string, values?: readonly SqlValue[]): Promise<readonly SqlRow[]>;
@@ -44,14 +44,14 @@ export interface Sql {
 
 export interface NodeDatabase {
   readonly backend: Sql['backend'];
-  /** undefined: unknown, revoked, or of an inactive user. @throws where the database does not answer. */
+  /** Returns undefined if the token is unknown or revoked, or its user is inactive. @throws if the database is unavailable */
   tokenOwner(token: string): Promise<TokenOwner | undefined>;
   hasTier(userId: number): Promise<boolean>;
-  /** The account of the dashboard that a user has. */
+  /** Returns the user's dashboard login. */
   userAccount(username: string): Promise<{ readonly userId: number; readonly role: string; readonly passwordHash: string } | undefined>;
   userExists(username: string): Promise<boolean>;
   userConfigs(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]>;
-  /** Puts or replaces what a user has of that kind. */
+  /** Inserts or replaces one of the user's providers, rotations or autoselects. */
   saveUserConfig(kind: UserConfigKind, userId: number, id: string, config: unknown): Promise<void>;
   deleteUserConfig(kind: UserConfigKind, userId: number, id: string): Promise<void>;
   userProvider(userId: number, providerId: string): Promise<UserRow | undefined>;
@@ -70,7 +70,7 @@ function toUserRow(row: SqlRow): UserRow {
   return { id: text(row['id']), config };
 }
 
-/** The requests themselves. No answer is kept: a revoked token is unknown at once. */
+/** Implements the queries. Nothing is cached, so revoking a token takes effect immediately. */
 export function nodeDatabase(sql: Sql): NodeDatabase {
   const first = async (statement: string, values: readonly SqlValue[]): Promise<SqlRow | undefined> =>
     (await sql.query(statement, values))[0];

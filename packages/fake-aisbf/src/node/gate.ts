@@ -1,11 +1,11 @@
 /**
- * A released node calls an SDK's upstream synchronously: until that answers, the whole node stands still, /health included. While somebody
- * holds the gate, every other request waits at it.
+ * Simulates a blocked event loop. A released node calls provider SDKs synchronously, so the whole node, including /health, stalls until
+ * the provider responds. While one request holds the gate, all others wait.
  */
 export class Gate {
   private held: Promise<void> = Promise.resolve();
 
-  /** Runs alone. */
+  /** Runs `work` exclusively, after all earlier holders have finished. */
   async hold<T>(work: () => Promise<T>): Promise<T> {
     const before = this.held;
     let open = (): void => {};
@@ -20,7 +20,7 @@ export class Gate {
     }
   }
 
-  /** Resolves when nobody holds the gate. */
+  /** Resolves when the gate is free. */
   async pass(): Promise<void> {
     let seen: Promise<void> | undefined;
     while (seen !== this.held) {

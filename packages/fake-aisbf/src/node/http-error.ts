@@ -1,4 +1,4 @@
-/** An answer of FastAPI's own kind: `{"detail": ...}`. Every other error that gets out is a 500 of plain text. */
+/** An error that is sent in FastAPI's format, `{"detail": ...}`. Any other uncaught error becomes a plain-text 500. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
 
@@ -6,12 +6,12 @@ export class HttpError extends Error {
     readonly status: number,
     readonly detail: string,
     options?: ErrorOptions,
-    /** An upstream had been asked by then: the answer varies by cookie too. */
+    /** True if a provider had already been called. The response then has `Vary: Cookie`. */
     readonly executed = false,
   ) {
     super(`${status}: ${detail}`, options);
   }
 }
 
-/** The words of an error as Python's `str(exception)` would give them; for an HttpError status and detail. */
+/** Returns the message like Python's `str(exception)`. For an HttpError, that is the status and the detail. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

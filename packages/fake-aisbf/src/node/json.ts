@@ -1,4 +1,4 @@
-/** Shapes and small readers for JSON that came from elsewhere. */
+/** Any JSON value. The functions below read untrusted JSON without throwing. */
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
 
 export interface JsonObject {
@@ -9,7 +9,7 @@ export const isObject = (value: unknown): value is JsonObject => typeof value ==
 
 export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
 
-/** A member of an object that may be none. */
+/** Returns `value[key]`, or undefined if `value` is not an object. */
 export const member = (value: unknown, key: string): Json | undefined => (isObject(value) ? value[key] : undefined);
 
 export const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');

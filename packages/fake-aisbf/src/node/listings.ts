@@ -6,10 +6,10 @@ import { type FakeNode, providerIds } from './node.js';
 import { asJson } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 
-/** What a node says it has, in the order of its files. */
+// These functions build the listings of the global configuration. Entries keep the order of the configuration files.
 
-/** The context a rotation is advertised with when nobody configured one. */
-const assumedContext = 8192;
+/** Rotations and autoselects are listed with this context size unless one is configured. */
+const DEFAULT_CONTEXT_TOKENS = 8192;
 
 export function rootListing(node: FakeNode): JsonObject {
   const { rotations, autoselects } = node.config;
@@ -24,7 +24,7 @@ export function rootListing(node: FakeNode): JsonObject {
 type Model = NonNullable<ProviderConfig['models']>[number];
 
 function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model: Model): JsonObject {
-  const shown = ['description', 'architecture', 'pricing', 'top_provider', 'supported_parameters', 'default_parameters'];
+  const copiedFields = ['description', 'architecture', 'pricing', 'top_provider', 'supported_parameters', 'default_parameters'];
   const limit = node.quirks.has('models-lack-request-limit') ? {} : { max_request_tokens: asJson(model['max_request_tokens']) };
   return {
     id: `${id}/${model.name}`,
@@ -36,13 +36,13 @@ function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model:
     model_name: model.name,
     context_size: model.context_size ?? null,
     capabilities: asJson(model['capabilities'] ?? []),
-    ...Object.fromEntries(shown.map((field) => [field, asJson(model[field])])),
+    ...Object.fromEntries(copiedFields.map((field) => [field, asJson(model[field])])),
     ...limit,
     source: 'local_config',
   };
 }
 
-/** Providers that cannot be built are silently absent; disabled ones are not. */
+/** Lists the models of all providers. Those that cannot be built are silently omitted, but disabled ones are included. */
 async function providerEntries(node: FakeNode): Promise<readonly JsonObject[]> {
   const entries: JsonObject[] = [];
   for (const [id, config] of node.config.providers) {
@@ -57,8 +57,8 @@ async function providerEntries(node: FakeNode): Promise<readonly JsonObject[]> {
   return entries;
 }
 
-const windowOf = (config: Readonly<Record<string, unknown>>): JsonObject => {
-  const size = asJson(config['context_length'] ?? config['default_context_size'] ?? assumedContext);
+const contextFields = (config: Readonly<Record<string, unknown>>): JsonObject => {
+  const size = asJson(config['context_length'] ?? config['default_context_size'] ?? DEFAULT_CONTEXT_TOKENS);
   return { context_window: size, context_length: size };
 };
 
@@ -72,7 +72,7 @@ export async function modelListing(node: FakeNode): Promise<{ readonly object: '
     rotation_id: id,
     model_name: config.model_name,
     capabilities: asJson(config['capabilities']),
-    ...windowOf(config),
+    ...contextFields(config),
   }));
   const autoselects = [...node.config.autoselects].map(([id, config]) => ({
     id: `autoselect/${id}`,
@@ -84,7 +84,7 @@ export async function modelListing(node: FakeNode): Promise<{ readonly object: '
     model_name: config.model_name,
     description: config.description,
     capabilities: asJson(config['capabilities']),
-    ...windowOf(config),
+    ...contextFields(config),
   }));
   return { object: 'list', data: [...(await providerEntries(node)), ...rotations, ...autoselects] };
 }
@@ -93,7 +93,7 @@ export function providersListing(node: FakeNode): JsonObject {
   return { providers: Object.fromEntries([...node.config.providers].map(([id, { endpoint, type }]) => [id, { endpoint, type }])) };
 }
 
-/** As this process sees each provider; says what stands in the way of those it cannot build. */
+/** Returns each provider's state in this process, with the error for those that cannot be built. */
 export async function providersHealth(node: FakeNode): Promise<JsonObject> {
   const health: Record<string, JsonObject> = {};
   for (const id of node.config.providers.keys()) {

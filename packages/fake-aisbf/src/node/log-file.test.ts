@@ -12,20 +12,20 @@ afterEach(() => rm(home, { recursive: true, force: true }));
 
 const file = (name: string): string => join(home, '.local', 'var', 'log', 'aisbf', name);
 
-test('a node logs where a release that is not root does, and goes on where it was', async () => {
+test('appends to the log file of a release that does not run as root', async () => {
   openLogFiles(home)('first');
   openLogFiles(home)('second');
   expect(await readFile(file('aisbf.log'), 'utf8')).toBe('first\nsecond\n');
   expect(await readFile(file('aisbf_error.log'), 'utf8')).toBe('');
 });
 
-test('it does not start where its log folder cannot be made', async () => {
-  // A file in the way stands for a disk that takes nothing: neither depends on who runs the test.
+test('throws if the log folder cannot be created', async () => {
+  // A file at that path simulates an unwritable disk, whichever user runs the test.
   await writeFile(join(home, '.local'), '');
   expect(() => openLogFiles(home)).toThrow(/ENOTDIR|EEXIST/);
 });
 
-test('a line that cannot be written stops nothing', async () => {
+test('ignores a line that cannot be written', async () => {
   const log = openLogFiles(home);
   await rm(join(home, '.local'), { recursive: true });
   expect(() => log('lost')).not.toThrow();

@@ -1,14 +1,14 @@
 import { appendFileSync, closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Where a release that does not run as root logs to. */
+/** A release that does not run as root logs to this folder below its home. */
 const FOLDER = ['.local', 'var', 'log', 'aisbf'];
 const FILES = ['aisbf.log', 'aisbf_error.log'] as const;
 
 /**
- * Opens the files that a release logs to before it does anything else. Where it cannot it does not start; where a later line cannot be
- * written (the disk is full by then) it goes on without.
- * @throws as the file system says
+ * Creates the log files and returns a function that appends a line. Like a release, the node does not start if it cannot open them,
+ * but ignores later write errors, such as a full disk.
+ * @throws the file system's error
  */
 export function openLogFiles(home: string): (line: string) => void {
   const folder = join(home, ...FOLDER);
@@ -19,7 +19,7 @@ export function openLogFiles(home: string): (line: string) => void {
     try {
       appendFileSync(file, `${line}\n`);
     } catch {
-      // As Python's logging: a handler that fails says so on stderr at most and stops nothing.
+      // In Python's logging, a failing handler does not stop the program either.
     }
   };
 }

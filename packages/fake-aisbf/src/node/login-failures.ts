@@ -1,13 +1,13 @@
-const MAX = 10;
+const MAX_FAILURES = 10;
 const WINDOW_MS = 300_000;
 
-/** Failed logins by address and name, counted in this process and nowhere else. */
+/** Counts failed dashboard logins by client address and username. The counts are local to this process. */
 export class LoginFailures {
   private readonly at = new Map<string, readonly number[]>();
 
-  /** Whether that name has failed too often from there. */
+  /** Returns whether the user has recently failed too often from that address. */
   isLocked(address: string, name: string, now: number = Date.now()): boolean {
-    return this.recent(address, name, now).length >= MAX;
+    return this.recent(address, name, now).length >= MAX_FAILURES;
   }
 
   note(address: string, name: string, now: number = Date.now()): void {

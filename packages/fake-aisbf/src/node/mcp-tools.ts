@@ -15,7 +15,7 @@ interface Tool {
   readonly optional?: Arguments;
   /** Only the paths of users offer it. */
   readonly isForUsers?: true;
-  /** It is left out for the tools that the fake only lists. */
+  /** Absent for tools that the fake lists but does not implement. */
   readonly call?: (node: FakeNode, args: JsonObject) => JsonObject | Promise<JsonObject>;
 }
 
@@ -74,7 +74,7 @@ function namedConfig(kind: 'Rotation' | 'Autoselect', all: JsonObject, args: Jso
 const listRotations = (node: FakeNode): JsonObject => ({ rotations: rotationsOf(node) });
 const listAutoselects = (node: FakeNode): JsonObject => ({ autoselect: autoselectsOf(node) });
 
-/** The release does not tell a user's tools who calls them, so each of them refuses. */
+/** The release does not pass the caller's identity to user tools, so all of them reject the call. */
 function userTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}): Tool {
   const call = (): never => {
     throw new HttpError(401, 'User authentication required');
@@ -84,7 +84,7 @@ function userTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}):
 
 const ROUTE_KINDS = ['autoselect', 'rotation', 'provider'];
 
-/** In the order of the release's listing (docs/internals/aisbf 1.3). */
+/** The MCP tools of a released node, in the order of its listing (docs/internals/aisbf 1.3). */
 const TOOLS: readonly Tool[] = [
   { name: 'list_models', call: listModels },
   { name: 'list_rotations', call: listRotations },
@@ -124,7 +124,7 @@ const TOOLS: readonly Tool[] = [
 
 const toolsFor = (isUser: boolean): readonly Tool[] => TOOLS.filter(({ isForUsers }) => isUser || isForUsers === undefined);
 
-/** Names and arguments are those of the release; its descriptions are not. */
+/** Lists the MCP tools. Names and arguments match the release, but descriptions do not. */
 export function listTools(isUser: boolean): readonly JsonObject[] {
   return toolsFor(isUser).map(({ name, required = {}, optional }) => {
     const properties = Object.entries({ ...required, ...optional }).map(([key, type]) => [key, { type }] as const);
@@ -133,7 +133,7 @@ export function listTools(isUser: boolean): readonly JsonObject[] {
   });
 }
 
-/** @throws HttpError where the tool is unknown, refuses, or is one that the fake only lists */
+/** Runs an MCP tool. @throws HttpError if the tool is unknown, rejects the call, or is not implemented by the fake */
 export async function callTool(node: FakeNode, name: string, args: JsonObject, isUser: boolean): Promise<JsonObject> {
   const tool = toolsFor(isUser).find((candidate) => candidate.name === name);
   if (tool === undefined) throw new HttpError(404, `Tool '${name}' not found`);

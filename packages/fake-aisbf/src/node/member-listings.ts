@@ -7,8 +7,8 @@ import { buildProvider } from './provider-handler.js';
 import { repr } from './python.js';
 import { rotationModels } from './rotation-listings.js';
 
-/** What a released node assumes of a model whose size nobody tells. */
-const smallestContext = 4096;
+/** A released node assumes this context size for a model that does not state one. */
+const DEFAULT_CONTEXT_TOKENS = 4096;
 
 const upstreamModelFields = [
   ...['rate_limit', 'max_request_tokens', 'rate_limit_TPM', 'rate_limit_TPH', 'rate_limit_TPD', 'context_size', 'condense_context'],
@@ -16,14 +16,14 @@ const upstreamModelFields = [
   ...['supported_parameters', 'default_parameters', 'type', 'capabilities'],
 ];
 
-/** The release takes ollama's description of a model for its id and its name, and says at length that it is neither. */
-function unreadableModel(model: Json): string {
+/** Returns the Pydantic error that the release raises because it passes Ollama's whole model object as the id and the name. */
+function ollamaValidationError(model: Json): string {
   const why = `Input should be a valid string [type=string_type, input_value=${repr(model)}, input_type=dict]`;
   const help = 'For further information visit https://errors.pydantic.dev/2.14/v/string_type';
   return ['2 validation errors for Model', ...['id', 'name'].map((field) => `${field}\n  ${why}\n    ${help}`)].join('\n');
 }
 
-/** Asks the upstream itself. A failure is a 500 with its words; ollama's models are more than the release can read. */
+/** Fetches the models from the provider. Any failure becomes a 500 with its message, and the release always fails on Ollama's models. */
 async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig): Promise<readonly JsonObject[]> {
   const url =
     config.type === 'ollama' ? `${config.endpoint}/api/tags` : `${config.endpoint.replace(/\/+$/, '').replace(/\/v1$/, '')}/models`;
@@ -38,7 +38,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
     });
     const body: Json = JSON.parse(response.text);
     const list = isObject(body) ? (body['data'] ?? body['models']) : body;
-    if (config.type === 'ollama' && isList(list) && list[0] !== undefined) throw new Error(unreadableModel(list[0]));
+    if (config.type === 'ollama' && isList(list) && list[0] !== undefined) throw new Error(ollamaValidationError(list[0]));
     return (isList(list) ? list : []).filter(isObject).map((model) => {
       const size = model['context_length'] ?? model['context_size'] ?? null;
       const name = textOf(model['id']);
@@ -53,7 +53,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
         object: 'model',
         created: unixNow(),
         owned_by: config.name,
-        context_window: size ?? smallestContext,
+        context_window: size ?? DEFAULT_CONTEXT_TOKENS,
       };
     });
   } catch (cause) {
@@ -71,7 +71,7 @@ export async function modelsOf(node: FakeNode, id: string): Promise<readonly Jso
     return rotationModels(rotation).map((model) => ({
       id: `${model.provider_id}/${model.name}`,
       ...model,
-      context_window: providers.get(model.provider_id)?.default_context_size ?? smallestContext,
+      context_window: providers.get(model.provider_id)?.default_context_size ?? DEFAULT_CONTEXT_TOKENS,
       capabilities: ['chat'],
     }));
   }

@@ -1,8 +1,8 @@
-/** Values with an end, in this process only. */
+/** An in-memory map whose entries expire. */
 export class MemoryStore<T> {
   private readonly entries = new Map<string, { readonly value: T; readonly until: number }>();
 
-  /** @param limit the oldest entry goes when there are more. */
+  /** @param limit the maximum number of entries; the oldest is evicted first */
   constructor(private readonly limit = Number.POSITIVE_INFINITY) {}
 
   get(key: string): T | undefined {

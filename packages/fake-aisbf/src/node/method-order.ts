@@ -1,24 +1,25 @@
 import cluster from 'node:cluster';
 import { networkInterfaces } from 'node:os';
 
-/** The nth order of the items; numbers beyond the last order begin anew. */
+/** Returns the nth permutation of the items. `nth` wraps around after the last permutation. */
 export function inOrder(items: readonly string[], nth: number): readonly string[] {
   const [first, ...others] = items;
   if (first === undefined) return [];
-  const at = nth % items.length;
-  return inOrder(others, Math.floor(nth / items.length)).toSpliced(at, 0, first);
+  const position = nth % items.length;
+  return inOrder(others, Math.floor(nth / items.length)).toSpliced(position, 0, first);
 }
 
 /**
- * A released node keeps the methods of a route in a set, so each process lists them in an order that it draws when it starts. Two of 120
- * would draw the same now and then; the nodes of a lab must not, so here the order follows from where the node listens, and which worker it is.
+ * Returns the order in which this process lists a route's HTTP methods. A released node keeps them in a Python set, so each process has a
+ * random order. Two nodes could get the same of the 120 orders by chance, which must not happen in a test cluster, so the fake derives
+ * the order from its addresses, port and worker id.
  */
 export function methodOrder(methods: readonly string[], port: number): readonly string[] {
   const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ family }) => family === 'IPv4'));
-  // Host numbers only: containers differ in that of the network which they share, and numbers of their own networks could cancel that out.
-  const numbers = addresses.map(({ address }) => Number(address.split('.').at(-1)));
+  // Only the last octet is used. Containers differ in it on their shared network, and the other octets could cancel that difference out.
+  const lastOctets = addresses.map(({ address }) => Number(address.split('.').at(-1)));
   return inOrder(
     methods,
-    numbers.reduce((sum, number) => sum + number, port + (cluster.worker?.id ?? 0)),
+    lastOctets.reduce((sum, number) => sum + number, port + (cluster.worker?.id ?? 0)),
   );
 }

@@ -1,46 +1,46 @@
 import type { ChatResult } from './chat/chat-types.js';
 
-/** What a chat is answered, once it is known. */
-type Waiting = (instead: ChatResult) => void;
+type Waiting = (response: ChatResult) => void;
 
 /**
- * A node that keeps who asked in one place for all: of two chats under way at the same time each is answered what the other asked. One that is
- * alone, streams, and failures go to those they are for.
+ * Simulates a node that returns responses to the wrong client: two concurrent chats get each other's response.
+ * Streams, failures and chats without a concurrent partner are not affected.
  */
 export class MixedResponses {
-  private underWay = 0;
-  private waiting: { readonly own: ChatResult; readonly give: Waiting } | undefined;
+  private inFlight = 0;
+  /** A finished chat that is held back until a second one finishes. */
+  private waiting: { readonly result: ChatResult; readonly resolve: Waiting } | undefined;
 
   async exchange(work: () => Promise<ChatResult>): Promise<ChatResult> {
-    this.underWay++;
-    let own: ChatResult;
+    this.inFlight++;
+    let result: ChatResult;
     try {
-      own = await work();
+      result = await work();
     } catch (error) {
       this.leave();
       throw error;
     }
-    const first = this.waiting;
-    if (own.kind !== 'stream' && own.kind !== 'failed') {
-      if (first !== undefined) {
+    const partner = this.waiting;
+    if (result.kind !== 'stream' && result.kind !== 'failed') {
+      if (partner !== undefined) {
         this.waiting = undefined;
-        this.underWay -= 2;
-        first.give(own);
-        return first.own;
+        this.inFlight -= 2;
+        partner.resolve(result);
+        return partner.result;
       }
-      if (this.underWay > 1) return new Promise((give) => (this.waiting = { own, give }));
+      if (this.inFlight > 1) return new Promise((resolve) => (this.waiting = { result, resolve }));
     }
     this.leave();
-    return own;
+    return result;
   }
 
-  /** Whoever waits for a second answer while nobody is left to give one gets its own. */
+  /** Ends a chat without a swap. If that leaves a held-back chat without any partner, it gets its own response. */
   private leave(): void {
-    this.underWay--;
+    this.inFlight--;
     const { waiting } = this;
-    if (waiting === undefined || this.underWay > 1) return;
+    if (waiting === undefined || this.inFlight > 1) return;
     this.waiting = undefined;
-    this.underWay--;
-    waiting.give(waiting.own);
+    this.inFlight--;
+    waiting.resolve(waiting.result);
   }
 }

@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
 import type { Session } from './auth.js';
 
-/** What a request carries on its way through. */
+/** Hono's per-request variables. The authentication middleware sets `session`. */
 export interface Env {
   Variables: { session: Session };
 }

@@ -11,7 +11,7 @@ import type { ResponseCache } from './response-cache.js';
 import type { UpstreamClient } from './upstream-client.js';
 import { UserHandlers } from './user-handlers.js';
 
-/** One running node: what it read at start, what it talks to, and what it keeps in its process and nowhere else. */
+/** The state of a running fake AISBF node: its configuration, its connections and its in-memory data. */
 export interface FakeNode {
   readonly options: FakeNodeOptions;
   readonly config: NodeConfig;
@@ -25,10 +25,10 @@ export interface FakeNode {
   readonly users: UserHandlers;
   readonly mixed: MixedResponses;
   readonly loginFailures: LoginFailures;
-  /** Rotation -> next slot among its top weights. */
+  /** Each rotation's next round-robin position among its models with the top weight. */
   readonly roundRobin: Map<string, number>;
   readonly tracking: Map<string, ErrorTracking>;
-  /** Selections of autoselects, kept for an hour. */
+  /** The choices that autoselects have made, cached for an hour. */
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
 }
 
@@ -47,7 +47,7 @@ export function makeNode(parts: Parts): FakeNode {
   };
 }
 
-/** The counters of a global provider, made at first use. */
+/** Returns the failure counter of a global provider, creating it at first use. */
 export function trackingOf(node: FakeNode, providerId: string): ErrorTracking {
   const known = node.tracking.get(providerId);
   if (known) return known;
@@ -56,10 +56,10 @@ export function trackingOf(node: FakeNode, providerId: string): ErrorTracking {
   return fresh;
 }
 
-/** `provider/model`, `rotation/id` and so on, cut at the first separator. undefined where there is none. */
+/** Splits a name such as `provider/model` or `rotation/id` at the first separator. Returns undefined if there is none. */
 export function splitModel(node: FakeNode, model: string): readonly [kind: string, rest: string] | undefined {
-  const at = model.search(node.options.contract === 'playbook' ? /[/:]/ : /\//);
-  return at < 0 ? undefined : [model.slice(0, at), model.slice(at + 1)];
+  const separator = model.search(node.options.contract === 'playbook' ? /[/:]/ : /\//);
+  return separator < 0 ? undefined : [model.slice(0, separator), model.slice(separator + 1)];
 }
 
 export const providerIds = (node: FakeNode): readonly string[] => [...node.config.providers.keys()];

@@ -7,7 +7,7 @@ import { keepingTokens } from './start-node.js';
 const response = (word: string): ChatResult => ({ kind: 'dict', body: { word } });
 const failed: ChatResult = { kind: 'failed', status: 500, body: {} };
 
-/** A chat whose answer is given from outside. */
+/** A chat whose response the test controls. */
 function chat(mixed: MixedResponses) {
   let give: (result: ChatResult) => void = () => undefined;
   let lose: (error: Error) => void = () => undefined;
@@ -21,13 +21,13 @@ function chat(mixed: MixedResponses) {
   return { result, give, lose };
 }
 
-describe('mixed answers', () => {
-  test('one alone gets its own', async () => {
+describe('mixed responses', () => {
+  test('a single chat gets its own response', async () => {
     const mixed = new MixedResponses();
     for (const word of ['one', 'two']) expect(await mixed.exchange(async () => response(word))).toEqual(response(word));
   });
 
-  test('of two at once each gets the other, whoever is first', async () => {
+  test('two concurrent chats swap responses, whichever finishes first', async () => {
     const mixed = new MixedResponses();
     const [one, two] = [chat(mixed), chat(mixed)];
     two.give(response('two'));
@@ -36,7 +36,7 @@ describe('mixed answers', () => {
     expect(await mixed.exchange(async () => response('later'))).toEqual(response('later'));
   });
 
-  test('of three the last gets its own', async () => {
+  test('the last of three concurrent chats gets its own response', async () => {
     const mixed = new MixedResponses();
     const [one, two, three] = [chat(mixed), chat(mixed), chat(mixed)];
     one.give(response('one'));
@@ -46,7 +46,7 @@ describe('mixed answers', () => {
     expect(await three.result).toEqual(response('three'));
   });
 
-  test('a failure stays where it is, and whoever waited for it gets its own', async () => {
+  test('a failure is not swapped, and the waiting chat gets its own response', async () => {
     const mixed = new MixedResponses();
     const [one, two] = [chat(mixed), chat(mixed)];
     one.give(response('one'));
@@ -60,7 +60,7 @@ describe('mixed answers', () => {
   });
 });
 
-test('kept tokens: who was found once is found for ever, who was not is looked for again', async () => {
+test('keeps-tokens caches a known token for ever, and looks up an unknown one again', async () => {
   const owner: TokenOwner = { userId: 1, tokenId: 1, username: 'alice', role: 'user', scope: 'both' };
   const rows = new Map<string, TokenOwner>();
   const database: Pick<NodeDatabase, 'tokenOwner'> = { tokenOwner: async (token) => rows.get(token) };

@@ -7,15 +7,15 @@ import { openSqlite } from './sqlite.js';
 export interface OpenDatabaseOptions {
   readonly config: NodeConfig;
   readonly contract: 'aisbf-0.99' | 'playbook';
-  /** The release that never opens MySQL (docs/internals/aisbf D1). */
+  /** Imitates the release that always fails to open MySQL (docs/internals/aisbf D1). */
   readonly neverOpensMysql: boolean;
   readonly log: (line: string) => void;
 }
 
 const isRow = (value: unknown): value is SqlRow => typeof value === 'object' && value !== null;
 
-/** A new connection for every statement, as released nodes do: what the server says now counts, not what it said before. */
-async function mysql(options: OpenDatabaseOptions): Promise<Sql> {
+/** Creates the tables. Like a released node, the result opens a new connection for each statement, so changes on the server apply at once. */
+async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
   const { database } = options.config.aisbf;
   const connect = (multipleStatements = false) =>
@@ -26,15 +26,15 @@ async function mysql(options: OpenDatabaseOptions): Promise<Sql> {
       password: database.mysql_password ?? '',
       database: database.mysql_database ?? '',
       connectTimeout: 10_000,
-      // MySQL 8 and later ask for it where there is no TLS, and the driver of released nodes grants it.
+      // MySQL 8 and later require this without TLS, and the driver of released nodes allows it.
       allowPublicKeyRetrieval: true,
       multipleStatements,
     });
   const connection = await connect(true);
   try {
-    const [seen] = await connection.query("SELECT table_schema FROM information_schema.tables WHERE table_name = 'account_tiers'");
-    // A release looks for its tables in every schema the account may see, and stumbles over the second.
-    if (Array.isArray(seen) && seen.length > 1) throw new Error('Unread result found');
+    const [schemas] = await connection.query("SELECT table_schema FROM information_schema.tables WHERE table_name = 'account_tiers'");
+    // A release searches every schema that the account can see for its tables, and fails if it finds a second match.
+    if (Array.isArray(schemas) && schemas.length > 1) throw new Error('Unread result found');
     await connection.query(schemaSql(options.contract));
     if (options.contract === 'playbook') {
       for (const provider of options.config.providers.values()) {
@@ -47,28 +47,28 @@ async function mysql(options: OpenDatabaseOptions): Promise<Sql> {
   return {
     backend: 'mysql',
     async query(sql, values = []) {
-      const one = await connect();
+      const shortLived = await connect();
       try {
-        const [rows] = await one.query(sql, [...values]);
+        const [rows] = await shortLived.query(sql, [...values]);
         const list: readonly unknown[] = Array.isArray(rows) ? rows : [];
         return list.filter(isRow);
       } finally {
-        one.destroy();
+        shortLived.destroy();
       }
     },
     close: async () => {},
   };
 }
 
-const expand = (path: string, home: string): string => path.replace(/^~(?=\/)/, home);
+const expandHome = (path: string, home: string): string => path.replace(/^~(?=\/)/, home);
 
 /**
- * Opens the database named in aisbf.json. As released nodes do, a MySQL that cannot be opened is replaced, for the life of the process and
- * without a word to any client, by an empty SQLite file of the node's own.
+ * Opens the database configured in aisbf.json. If MySQL cannot be opened, the node falls back to its own empty SQLite file until it is
+ * restarted. As with released nodes, clients get no sign of this.
  */
 export async function openDatabase(options: OpenDatabaseOptions): Promise<NodeDatabase> {
   const { aisbf, home } = options.config;
-  const own = join(home, '.aisbf', 'aisbf.db');
+  const defaultPath = join(home, '.aisbf', 'aisbf.db');
   const registered = (sql: Sql): NodeDatabase => {
     options.log(`CONFIG DATABASE INSTANCE REGISTERED [backend: ${sql.backend}]`);
     return nodeDatabase(sql);
@@ -77,12 +77,12 @@ export async function openDatabase(options: OpenDatabaseOptions): Promise<NodeDa
   if (database.type === 'mysql' && database.mysql_host && database.mysql_user && database.mysql_database) {
     try {
       if (options.neverOpensMysql) throw new Error("'DatabaseManager' object has no attribute '_mysql_pool'");
-      return registered(await mysql(options));
+      return registered(await openMysql(options));
     } catch (error) {
       options.log(`Failed to initialize database: ${error instanceof Error ? error.message : String(error)}`);
-      return registered(await openSqlite(own, options.contract));
+      return registered(await openSqlite(defaultPath, options.contract));
     }
   }
-  const path = database.type === 'sqlite' && database.sqlite_path ? expand(database.sqlite_path, home) : own;
+  const path = database.type === 'sqlite' && database.sqlite_path ? expandHome(database.sqlite_path, home) : defaultPath;
   return registered(await openSqlite(path, options.contract));
 }

@@ -5,7 +5,7 @@ import { isOptional, isSwitch, SWITCHES, type SwitchId } from './quirks.js';
 export interface FakeNodeOptions {
   readonly port: number;
   readonly contract: 'aisbf-0.99' | 'playbook';
-  /** What `/version` says, and which quirks are on by default. */
+  /** The version that `/version` reports. It also selects the default quirks, the known bugs of that release. */
   readonly release: string;
   /** Quirks and faults switched on beyond the release's own. */
   readonly quirk: readonly SwitchId[];
@@ -21,7 +21,7 @@ function toPort(text: string): number {
 
 const known = Object.keys(SWITCHES).filter(isSwitch);
 
-/** Collects ids that are among these. */
+/** Returns a parser for a repeatable option that accepts only these ids. */
 const oneOf =
   (ids: readonly SwitchId[]) =>
   (id: string, before: readonly SwitchId[]): readonly SwitchId[] => {
@@ -29,7 +29,7 @@ const oneOf =
     return [...before, id];
   };
 
-/** Reads the command line of a fake node. Exits with a message of commander's on a usage error. */
+/** Parses the command line of a fake node. On a usage error, Commander prints a message and exits. */
 export function readOptions(argv: readonly string[]): FakeNodeOptions {
   const command = new Command('fake-aisbf-node')
     .requiredOption('--port <port>', 'port to listen on', toPort)

@@ -2,7 +2,7 @@ import type { ProviderConfig } from './config.js';
 import type { Json, JsonObject } from './json.js';
 import { isObject } from './json.js';
 
-/** Every field of a provider, as a user of role admin is shown it: what the file leaves out stands there with its default. */
+// An admin user's listing shows every field of a provider. Fields that are missing from the configuration appear with their defaults.
 
 const features = [
   'enable_nsfw_classification',
@@ -52,7 +52,7 @@ const secrets = new Set(['api_key', 'password', 'secret', 'token']);
 
 const nulls = (fields: readonly string[]): JsonObject => Object.fromEntries(fields.map((field) => [field, null]));
 
-/** Only what JSON can hold comes out of a configuration file: this tells the compiler so. */
+/** Copies a value from a configuration file, which can only contain JSON, and gives it the type `Json`. */
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
 export function dumpProvider(config: ProviderConfig): JsonObject {

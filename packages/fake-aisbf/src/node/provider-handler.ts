@@ -6,14 +6,14 @@ import { ollamaChat, ollamaStream } from './providers/ollama.js';
 import type { ProviderParts } from './providers/parts.js';
 import { sdkChat, sdkStream } from './providers/sdk.js';
 
-/** A provider at one request: its configuration, its state, and how it is asked. */
+/** Calls one provider on behalf of one request. */
 export interface ProviderHandler {
   readonly id: string;
   readonly config: ProviderConfig;
   readonly state: ProviderState;
-  /** @throws UpstreamError; the handler has counted the failure once by then. */
+  /** @throws UpstreamError, after counting one failure against the provider */
   chat(request: ChatRequest): Promise<ChatResponse>;
-  /** Asks before the first piece; pieces are ready server-sent events. */
+  /** Yields formatted server-sent events. The provider is called when the first one is read. */
   stream(request: ChatRequest): AsyncIterable<string>;
 }
 
@@ -26,7 +26,7 @@ async function configOf(node: FakeNode, id: string, userId: number | null): Prom
     if (config === undefined) throw new Error(`Provider '${id}' not found`);
     return config;
   }
-  // Contents of a user's provider are read anew at each request, unlike its id.
+  // The configuration of a user's provider is read for each request. Only the list of ids is cached.
   const row = await node.database.userProvider(userId, id).catch(() => undefined);
   const config = row && parseUserProvider(row.config);
   if (config === undefined) throw new Error(`Provider '${id}' not found in user configuration`);
@@ -34,21 +34,21 @@ async function configOf(node: FakeNode, id: string, userId: number | null): Prom
 }
 
 /**
- * Makes a provider's handler, as released nodes do anew for each request.
- * @throws plain errors (500 text to a client) where the provider cannot be built.
+ * Creates a provider's handler. Released nodes do this for each request.
+ * @throws a plain error, which the client sees as a plain-text 500, if the provider cannot be built
  */
 export async function buildProvider(node: FakeNode, id: string, userId: number | null): Promise<ProviderHandler> {
   const config = await configOf(node, id, userId);
   const isOllama = config.type === 'ollama';
   if (!isOllama && !sdkTypes.has(config.type)) throw new Error(`Unsupported provider type: ${config.type}`);
-  // Users' providers and coderai start anew each time: failures never add up over requests.
-  const fresh = userId !== null || config.type === 'coderai';
+  // Users' providers and coderai get a new counter each time, so their failures never accumulate across requests.
+  const hasNewCounter = userId !== null || config.type === 'coderai';
   const state = await ProviderState.load({
     providerId: id,
     userId,
     // The release looks the cooldown up among the global providers, for a user's provider too.
     cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? systemCooldownSeconds,
-    tracking: fresh ? { failures: 0, disabledUntil: null } : trackingOf(node, id),
+    tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : trackingOf(node, id),
     cache: node.cache,
     database: node.database,
   });

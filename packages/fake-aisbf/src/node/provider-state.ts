@@ -8,13 +8,13 @@ export interface ErrorTracking {
   disabledUntil: number | null;
 }
 
-const tenYears = 10 * 365 * 24 * 3600;
+const TEN_YEARS_SECONDS = 10 * 365 * 24 * 3600;
 
 export type DisabledReason = { readonly kind: 'manual' } | { readonly kind: 'cooldown' | 'usage-limit'; readonly secondsLeft: number };
 
 export interface ProviderStateParts {
   readonly providerId: string;
-  /** null: the global provider. */
+  /** Null for a global provider. */
   readonly userId: number | null;
   readonly cooldownSeconds: number;
   readonly tracking: ErrorTracking;
@@ -22,7 +22,7 @@ export interface ProviderStateParts {
   readonly database: NodeDatabase;
 }
 
-/** A cache or database that does not answer must not stop a request: what it would have told counts as not told. */
+/** Returns the fallback if the promise rejects, because a cache or database failure must not fail the request. */
 async function orElse<T>(response: Promise<T>, otherwise: T): Promise<T> {
   try {
     return await response;
@@ -35,7 +35,7 @@ const manualKey = (userId: number | null, id: string): string => `aisbf:provider
 const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
-/** Whether the cache calls a provider disabled: the look rotations take before anything else. */
+/** Returns whether the shared cache marks a provider as disabled. Rotations check this first. */
 export async function disabledByCache(cache: CacheManager, database: NodeDatabase, userId: number | null, id: string): Promise<boolean> {
   const manual = await orElse(cache.get(manualKey(userId, id)), undefined);
   if (manual === true) return true;
@@ -44,7 +44,7 @@ export async function disabledByCache(cache: CacheManager, database: NodeDatabas
   return typeof until === 'number' && until > Date.now() / 1000;
 }
 
-/** The state of one provider at one request, as read when its handler is made. */
+/** Tracks whether a provider is disabled: manually, by a cooldown after failures, or by a usage limit. It is loaded for each request. */
 export class ProviderState {
   private constructor(
     private readonly parts: ProviderStateParts,
@@ -52,7 +52,7 @@ export class ProviderState {
     private readonly usageUntil: number | undefined,
   ) {}
 
-  /** Reads it from the caches and the database; writes the manual flag where no cache has it yet. */
+  /** Loads the state from the cache and the database, and caches the manual flag if it is not cached yet. */
   static async load(parts: ProviderStateParts): Promise<ProviderState> {
     const { cache, database, providerId, userId, tracking } = parts;
     const until = await orElse(cache.get(disabledKey(userId, providerId)), undefined);
@@ -60,7 +60,7 @@ export class ProviderState {
     let manual = await orElse(cache.get(manualKey(userId, providerId)), undefined);
     if (manual === undefined) {
       manual = await orElse(database.manuallyDisabled(userId, providerId), false);
-      await orElse(cache.set(manualKey(userId, providerId), manual === true, tenYears), undefined);
+      await orElse(cache.set(manualKey(userId, providerId), manual === true, TEN_YEARS_SECONDS), undefined);
     }
     const usageUntil = await orElse(database.usageDisabledUntil(userId, providerId), undefined);
     return new ProviderState(parts, manual === true, usageUntil);
@@ -76,7 +76,7 @@ export class ProviderState {
     return undefined;
   }
 
-  /** From the third failure on, each disables the provider anew. */
+  /** The third failure and every later one start a new cooldown. */
   async recordFailure(): Promise<void> {
     this.parts.tracking.failures += 1;
     if (this.parts.tracking.failures >= 3) await this.disableFor(this.parts.cooldownSeconds);
@@ -88,7 +88,7 @@ export class ProviderState {
     await orElse(this.parts.cache.delete(this.key), undefined);
   }
 
-  /** @param seconds kept in this process and told to the others through the cache, for a minute longer. */
+  /** Starts a cooldown in this process, and shares it with other nodes through a cache entry that lasts a minute longer. */
   async disableFor(seconds: number): Promise<void> {
     const until = Date.now() / 1000 + seconds;
     this.parts.tracking.disabledUntil = until;

@@ -1,11 +1,11 @@
-/** Where Python's JSON reader stops on a broken text, and with which words. */
+/** The error that Python's JSON parser reports for an invalid text. */
 export interface JsonFault {
   readonly message: string;
-  /** Characters from the beginning. */
+  /** The offset in characters. */
   readonly at: number;
 }
 
-class Stop extends Error {
+class ScanError extends Error {
   constructor(
     readonly fault: string,
     readonly at: number,
@@ -14,7 +14,7 @@ class Stop extends Error {
   }
 }
 
-const blank = /[ \t\n\r]/;
+const WHITESPACE = /[ \t\n\r]/;
 const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 class Scanner {
@@ -22,44 +22,44 @@ class Scanner {
 
   skip(from: number): number {
     let at = from;
-    while (at < this.text.length && blank.test(this.text.charAt(at))) at += 1;
+    while (at < this.text.length && WHITESPACE.test(this.text.charAt(at))) at += 1;
     return at;
   }
 
   /** @returns the position after the value. */
   value(at: number): number {
-    const sign = this.text.charAt(at);
-    if (sign === '"') return this.string(at);
-    if (sign === '{') return this.object(at);
-    if (sign === '[') return this.list(at);
+    const char = this.text.charAt(at);
+    if (char === '"') return this.string(at);
+    if (char === '{') return this.object(at);
+    if (char === '[') return this.list(at);
     for (const word of ['null', 'true', 'false', 'NaN', 'Infinity', '-Infinity'])
       if (this.text.startsWith(word, at)) return at + word.length;
     number.lastIndex = at;
     const match = number.exec(this.text);
     if (match) return at + match[0].length;
-    throw new Stop('Expecting value', at);
+    throw new ScanError('Expecting value', at);
   }
 
   private string(begin: number): number {
     for (let at = begin + 1; at < this.text.length; at += 1) {
-      const sign = this.text.charAt(at);
-      if (sign === '"') return at + 1;
-      if (sign === '\\') at += 1;
-      else if (sign < ' ') throw new Stop('Invalid control character at', at);
+      const char = this.text.charAt(at);
+      if (char === '"') return at + 1;
+      if (char === '\\') at += 1;
+      else if (char < ' ') throw new ScanError('Invalid control character at', at);
     }
-    throw new Stop('Unterminated string starting at', begin);
+    throw new ScanError('Unterminated string starting at', begin);
   }
 
   private object(begin: number): number {
     let at = this.skip(begin + 1);
     if (this.text.charAt(at) === '}') return at + 1;
     for (;;) {
-      if (this.text.charAt(at) !== '"') throw new Stop('Expecting property name enclosed in double quotes', at);
+      if (this.text.charAt(at) !== '"') throw new ScanError('Expecting property name enclosed in double quotes', at);
       at = this.skip(this.string(at));
-      if (this.text.charAt(at) !== ':') throw new Stop("Expecting ':' delimiter", at);
+      if (this.text.charAt(at) !== ':') throw new ScanError("Expecting ':' delimiter", at);
       at = this.skip(this.value(this.skip(at + 1)));
       if (this.text.charAt(at) === '}') return at + 1;
-      if (this.text.charAt(at) !== ',') throw new Stop("Expecting ',' delimiter", at);
+      if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
       at = this.skip(at + 1);
     }
   }
@@ -70,25 +70,25 @@ class Scanner {
     for (;;) {
       at = this.skip(this.value(at));
       if (this.text.charAt(at) === ']') return at + 1;
-      if (this.text.charAt(at) !== ',') throw new Stop("Expecting ',' delimiter", at);
+      if (this.text.charAt(at) !== ',') throw new ScanError("Expecting ',' delimiter", at);
       at = this.skip(at + 1);
     }
   }
 }
 
-/** Finds what is wrong with a text that is no JSON; undefined where nothing is. */
+/** Returns the error that Python would report for the text, or undefined if it is valid JSON. */
 export function findJsonFault(text: string): JsonFault | undefined {
   const scanner = new Scanner(text);
   try {
     const end = scanner.skip(scanner.value(scanner.skip(0)));
     return end < text.length ? { message: 'Extra data', at: end } : undefined;
   } catch (fault) {
-    if (fault instanceof Stop) return { message: fault.fault, at: fault.at };
+    if (fault instanceof ScanError) return { message: fault.fault, at: fault.at };
     throw fault;
   }
 }
 
-/** The text of Python's `JSONDecodeError`, as it shows in `{"detail": ...}` when an upstream garbles. */
+/** Returns the message of Python's `JSONDecodeError`, which clients see in `{"detail": ...}` when a provider returns malformed JSON. */
 export function jsonErrorText(text: string): string {
   const fault = findJsonFault(text) ?? { message: 'Expecting value', at: 0 };
   const before = text.slice(0, fault.at);

@@ -38,14 +38,14 @@ describe('texts', () => {
     expect(repr(value)).toBe(text);
   });
 
-  test('json.dumps has blanks, escapes beyond ASCII and can sort', () => {
+  test('json.dumps adds spaces, escapes non-ASCII characters and can sort keys', () => {
     expect(dumps({ b: ['é', 1], a: { y: null, x: '😀' } })).toBe('{"b": ["\\u00e9", 1], "a": {"y": null, "x": "\\ud83d\\ude00"}}');
     expect(dumps({ b: 'é', a: 1 }, { sortKeys: true, ensureAscii: false })).toBe('{"a": 1, "b": "é"}');
   });
 });
 
 describe('broken JSON', () => {
-  // As Python 3.11's json module tells them.
+  // These are the errors of Python 3.11's json module.
   test.each([
     ['this', 'Expecting value', 0],
     ['', 'Expecting value', 0],
@@ -60,11 +60,11 @@ describe('broken JSON', () => {
     expect(findJsonFault(text)).toEqual({ message, at });
   });
 
-  test('what is JSON has no fault', () => {
+  test('valid JSON has no error', () => {
     expect(findJsonFault(' {"a": [1, -2.5e3, "x\\"y", null, true]} ')).toBeUndefined();
   });
 
-  test('the words of JSONDecodeError count lines and columns', () => {
+  test('the message of JSONDecodeError has the line and column', () => {
     expect(jsonErrorText('')).toBe('Expecting value: line 1 column 1 (char 0)');
     expect(jsonErrorText('{\n"a" 1}')).toBe("Expecting ':' delimiter: line 2 column 5 (char 6)");
   });

@@ -1,6 +1,6 @@
 import { isList, isObject, type Json } from './json.js';
 
-/** Writings of Python that show in answers and in cache keys. */
+// These functions imitate Python's formatting, which appears in AISBF's responses and cache keys.
 
 /** `round(x)`: to the nearest whole number, halves to the even one. */
 export function roundHalfEven(value: number): number {
@@ -20,7 +20,7 @@ export function floatText(value: number): string {
   return Number.isInteger(value) ? `${value}.0` : String(value);
 }
 
-/** `repr(str)`: single quotes, unless the text has such and no double ones. */
+/** `repr(str)`: uses single quotes, unless the text contains single quotes and no double quotes. */
 function quoted(text: string): string {
   const escaped = text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t');
   if (escaped.includes("'") && !escaped.includes('"')) return `"${escaped}"`;
@@ -49,7 +49,7 @@ interface DumpOptions {
 const escapeBeyondAscii = (text: string): string =>
   text.replace(/[\u007f-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** `json.dumps(value)`: a blank after each comma and colon. */
+/** `json.dumps(value)`: puts a space after each comma and colon. */
 export function dumps(value: Json | undefined, options: DumpOptions = {}): string {
   const { sortKeys = false, ensureAscii = true } = options;
   if (typeof value === 'string') return ensureAscii ? escapeBeyondAscii(JSON.stringify(value)) : JSON.stringify(value);

@@ -1,15 +1,15 @@
 import { type AisbfRelease, RELEASES, releaseLike } from '../releases.js';
 
-/** Something that a released node does otherwise than designed, or a fault that only a fake node can be given. */
+/** A deviation that the fake node can imitate: a known bug of released AISBF (a quirk), or an injected fault. */
 interface Switch {
   readonly title: string;
-  /** Where it was measured, in `docs/internals/aisbf`; of a fault, its place in the catalogue. */
+  /** The section of the docs that describes it. */
   readonly citation: string;
-  /** True: the fake node always does it, whatever it is started with. */
+  /** True if it is built into the fake node and cannot be switched off. */
   readonly built?: true;
 }
 
-/** What releases ship. Which release has which stands in `releases/`. */
+/** The known bugs of released AISBF. The files in `releases/` list which release has which. */
 const QUIRKS = {
   'openai-type-fails': {
     title: 'providers of type openai cannot be built: chats return 500, listings lack them',
@@ -94,7 +94,7 @@ const QUIRKS = {
   },
 } as const satisfies Readonly<Record<string, Switch>>;
 
-/** What no recorded release does: faults and variations of the lab. */
+/** Faults and variations that the lab injects. No recorded release has them. */
 const FAULTS = {
   'lacks-version': { title: 'there is no /version, as in old releases', citation: 'docs/variations.md, release-without-version' },
   'chat-errors': { title: 'every chat returns 500 while /health stays 200', citation: 'docs/faults.md, node-errors' },
@@ -120,11 +120,11 @@ export const isSwitch = (id: string): id is SwitchId => Object.hasOwn(SWITCHES, 
 export const isOptional = (id: SwitchId): boolean => !('built' in SWITCHES[id]);
 
 /**
- * The quirks that a release shipped.
- * @throws where its file names one that the fake node does not have
+ * Returns the quirks of a release.
+ * @throws if the release's file names a quirk that the fake node does not implement
  */
 export function shippedQuirks(version: string, releases: readonly AisbfRelease[] = RELEASES): readonly QuirkId[] {
-  // A post-release of Python's has the code of its release.
+  // A Python post-release has the same code as its base release.
   const release = releaseLike(version.replace(/\.post\d+$/, ''), releases);
   return (release?.quirks ?? []).map((id) => {
     if (isQuirk(id)) return id;
@@ -134,7 +134,7 @@ export function shippedQuirks(version: string, releases: readonly AisbfRelease[]
   });
 }
 
-/** Which are on: those the release shipped (none on the playbook's contract), those asked for, less those switched off. */
+/** Returns the release's quirks (none under the `playbook` contract), plus those in `quirk`, minus those in `noQuirk`. */
 export function activeQuirks(options: {
   readonly contract: string;
   readonly release: string;

@@ -1,7 +1,7 @@
 import type { AisbfConfig } from './config.js';
 
 export interface RateLimited {
-  /** Seconds until the oldest request of the window is forgotten. */
+  /** Seconds until the oldest request leaves the window. */
   readonly retryAfter: number;
 }
 
@@ -10,13 +10,13 @@ const windows = [
   { key: 'requests_per_hour', seconds: 3600 },
 ] as const;
 
-/** Client rate limits, counted per process and token (or address): n nodes together let n times as much through. */
+/** Limits clients by token or address. Counts are per process, so n nodes together allow n times the limit. */
 export class RateLimiter {
   private readonly seen = new Map<string, readonly number[]>();
 
   constructor(private readonly settings: AisbfConfig['client_rate_limiting']) {}
 
-  /** Counts a request and says whether it is one too many. `/health` is never counted. */
+  /** Counts a request, and returns a result only if it exceeds a limit. `/health` is never counted. */
   check(path: string, client: string, now: number = Date.now()): RateLimited | undefined {
     if (!this.settings.enabled || path === '/health' || path === '/favicon.ico' || path.startsWith('/static/')) return undefined;
     const kind = /^\/(api|mcp)\//.test(path) || path === '/v1/models' ? 'api' : 'general';

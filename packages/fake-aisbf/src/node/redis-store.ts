@@ -11,8 +11,8 @@ export interface RedisStore {
 type RedisSettings = Pick<AisbfConfig['cache'], 'redis_host' | 'redis_port' | 'redis_db' | 'redis_password'>;
 
 /**
- * Connects to Redis and asks it once.
- * @throws when it does not answer: the caller falls back to memory for the life of the process.
+ * Connects to Redis and pings it.
+ * @throws if Redis does not respond; the caller then falls back to memory until the process ends
  */
 export async function openRedis(settings: RedisSettings): Promise<RedisStore> {
   const { Redis } = await import('ioredis');
@@ -24,10 +24,10 @@ export async function openRedis(settings: RedisSettings): Promise<RedisStore> {
     lazyConnect: true,
     connectTimeout: 5_000,
     maxRetriesPerRequest: 2,
-    // A lost Redis slows each cache call down and comes back by itself, but is never given up.
+    // During an outage each cache call is slow, but the client keeps reconnecting and recovers by itself.
     retryStrategy: (times) => Math.min(times * 200, 1_000),
   });
-  // Each failing command tells its caller; without a listener the library would print as well.
+  // Each failed command rejects anyway. Without a listener, ioredis would also print the error.
   redis.on('error', () => {});
   try {
     await Promise.race([redis.connect(), rejectAfter(5_000)]);

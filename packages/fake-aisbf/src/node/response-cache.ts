@@ -12,7 +12,7 @@ export interface ResponseCache {
 
 const off: ResponseCache = { backend: 'off', get: async () => undefined, set: async () => {}, close: () => {} };
 
-/** Memory keeps the very object: what is added to it later shows in hits, as on released nodes. */
+/** Stores the object itself, not a copy, so later changes to it appear in cache hits, as on released nodes. */
 function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
   const store = new MemoryStore<JsonObject>(settings.max_memory_cache);
   return {
@@ -23,7 +23,7 @@ function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
   };
 }
 
-/** Opens the backend of `response_cache`; a Redis that does not answer now is replaced by memory for the life of the process. */
+/** Opens the backend configured under `response_cache`. If Redis is unavailable now, the node uses memory until the process ends. */
 export async function openResponseCache(settings: AisbfConfig['response_cache'], log: (line: string) => void): Promise<ResponseCache> {
   if (!settings.enabled) return off;
   if (settings.backend === 'redis') {

@@ -5,7 +5,7 @@ import type { JsonObject } from './json.js';
 import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 
-/** Rotations and autoselects as global tokens may list them. */
+// These functions build the listings of global rotations and autoselects.
 
 interface RotationModel {
   readonly name: string;
@@ -14,7 +14,7 @@ interface RotationModel {
   readonly rate_limit: number | null;
 }
 
-/** @throws a plain error (500 text) where a member's models are not named or have no weight, as released nodes do. */
+/** @throws a Python KeyError text, as released nodes do, if a provider has no `models` or a model has no `weight` */
 export function rotationModels(rotation: RotationConfig): readonly RotationModel[] {
   return rotation.providers.flatMap((provider) => {
     if (provider.models === undefined) throw new Error("'models'");

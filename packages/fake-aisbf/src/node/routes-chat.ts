@@ -33,7 +33,7 @@ function toResponse(result: ChatResult, headers: Readonly<Record<string, string>
 
 interface RouteOptions {
   readonly strict?: boolean;
-  /** The one route that tells a failover in headers. */
+  /** Only one route reports a failover in response headers. */
   readonly tellsFailover?: boolean;
 }
 
@@ -53,7 +53,7 @@ function chatRoute(app: Hono<Env>, node: FakeNode, path: string, route: Route, o
   });
 }
 
-/** A text completion as the releases meant it: a chat of its prompt. Its answer is that chat's. */
+/** Converts the body of a text completion to a chat with the same prompt, which is what the releases intend to do. */
 function asChat(text: string): string {
   const body: unknown = text === '' ? {} : JSON.parse(text);
   const { prompt = '', model = '', max_tokens = 2048, temperature = 1 } = isObject(body) ? body : {};

@@ -8,7 +8,7 @@ import { readSession, type SessionData, sessionCookie } from './session-cookie.j
 
 const LOGIN = '/dashboard/login';
 const STUDIO = { path: '/dashboard/api/studio/:rest{.+}', methods: ['GET', 'POST', 'PUT', 'DELETE', 'PATCH'] };
-/** How long a session holds without `remember me`. */
+/** The lifetime of a session without "remember me". */
 const FORTNIGHT_SECONDS = 14 * 24 * 3600;
 
 const now = (): number => Math.floor(Date.now() / 1000);
@@ -19,13 +19,13 @@ const sessionOf = (node: FakeNode, c: NodeContext): SessionData | undefined => {
   return session?.['logged_in'] === true ? session : undefined;
 };
 
-/** The release builds the address from the socket, not from the Host header. */
-function sendTo(node: FakeNode, path: string, headers: Readonly<Record<string, string>> = {}): Response {
+/** Returns a redirect. The release builds its URL from the listening address, not from the Host header. */
+function redirectTo(node: FakeNode, path: string, headers: Readonly<Record<string, string>> = {}): Response {
   const origin = `http://${node.config.aisbf.server.host}:${node.options.port}`;
   return new Response(null, { status: 303, headers: { location: `${origin}${path}`, vary: 'Cookie', ...headers } });
 }
 
-/** Users of the database first, then the account in aisbf.json. The fake knows the older kind of hash only. */
+/** Checks the users in the database first, then the account in aisbf.json. The fake supports only the older SHA-256 password hashes. */
 async function accountFor(node: FakeNode, username: string, password: string): Promise<SessionData | undefined> {
   const hash = sha256(password);
   const user = await node.database.userAccount(username);
@@ -38,28 +38,28 @@ async function accountFor(node: FakeNode, username: string, password: string): P
 async function login(node: FakeNode, c: NodeContext): Promise<Response> {
   const form = new URLSearchParams(await c.req.text());
   const name = form.get('username') ?? '';
-  // The release takes the first address of the header, whoever sent it.
+  // The release trusts the first address in this header from any client.
   const address = c.req.header('x-forwarded-for')?.split(',')[0]?.trim() ?? 'direct';
   if (node.loginFailures.isLocked(address, name))
-    return sendTo(node, `${LOGIN}?error=Too+many+failed+attempts.+Please+wait+and+try+again.`);
+    return redirectTo(node, `${LOGIN}?error=Too+many+failed+attempts.+Please+wait+and+try+again.`);
   const account = await accountFor(node, name, form.get('password') ?? '');
   if (account === undefined) {
     node.loginFailures.note(address, name);
-    return sendTo(node, `${LOGIN}?error=Invalid%20username%20or%20password`);
+    return redirectTo(node, `${LOGIN}?error=Invalid%20username%20or%20password`);
   }
   node.loginFailures.forget(address, name);
   const session = { logged_in: true, ...account, remember_me: false, expires_at: now() + FORTNIGHT_SECONDS };
-  return sendTo(node, '/dashboard', { 'set-cookie': sessionCookie(session, node.config.sessionSecret, now()) });
+  return redirectTo(node, '/dashboard', { 'set-cookie': sessionCookie(session, node.config.sessionSecret, now()) });
 }
 
-/** The account in aisbf.json sees the process's numbers, a user those of its own. The fake counts neither. */
+/** The account in aisbf.json gets the statistics of the process, and a user gets personal ones. In the fake, all counts are 0. */
 function statistics(node: FakeNode, session: SessionData): Readonly<Record<string, unknown>> {
   const { backend } = node.responses;
   const counted = { enabled: backend !== 'off', hits: 0, misses: 0, hit_rate: 0, backend };
   return session['user_id'] === null ? { ...counted, sets: 0, deletes: 0, errors: 0, current_size: 0 } : { ...counted, total_requests: 0 };
 }
 
-/** Forgets what is kept of the user; as released it then fails at making it anew, which happens at the next use anyway. */
+/** Clears the user's cached configuration. Releases then fail to rebuild it and return 500, but the next request rebuilds it anyway. */
 function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
   const headers = { vary: 'Cookie' };
   if (typeof userId !== 'number') return Response.json({ error: 'Not authenticated' }, { status: 401, headers });
@@ -72,11 +72,11 @@ function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
   return Response.json({ error: `Failed to reload configuration: ${why}` }, { status: 500, headers });
 }
 
-/** As much of the dashboard as shows who is logged in, and what a user saves there. Authentication by token does not concern it. */
+/** Adds the parts of the dashboard that the fake supports: login, sessions and saving a user's configuration. They use cookies, not tokens. */
 export function dashboardRoutes(app: Hono<Env>, node: FakeNode): void {
   const behindLogin = (c: NodeContext, response: (session: SessionData) => Response): Response => {
     const session = sessionOf(node, c);
-    return session === undefined ? sendTo(node, LOGIN) : response(session);
+    return session === undefined ? redirectTo(node, LOGIN) : response(session);
   };
   const json = (body: unknown): Response => Response.json(body, { headers: { vary: 'Cookie' } });
   const page = (): Response => new Response('<!DOCTYPE html>', { headers: { 'content-type': 'text/html; charset=utf-8', vary: 'Cookie' } });
@@ -85,7 +85,7 @@ export function dashboardRoutes(app: Hono<Env>, node: FakeNode): void {
   app.get('/dashboard', (c) => behindLogin(c, page));
   app.get('/dashboard/api/auth-check', (c) => json({ authenticated: typeof sessionOf(node, c)?.['user_id'] === 'number' }));
   app.get('/dashboard/response-cache/stats', (c) => behindLogin(c, (session) => json(statistics(node, session))));
-  // The refusal of other methods lists these in the order in which they are added.
+  // The Allow header of a 405 lists these methods in the order in which they are added.
   app.on([...methodOrder(STUDIO.methods, node.options.port)], STUDIO.path, (c) =>
     behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })),
   );

@@ -15,7 +15,7 @@ const JSON_RPC_INTERNAL_ERROR = -32_603;
 const failure = (status: number, error: string): Response => Response.json({ error }, { status });
 const objectOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
 
-/** Answers a request of a caller who may use MCP. `body` is empty for a GET. */
+/** Handles an authorised MCP request. `body` is empty for a GET. */
 type Handler = (body: JsonObject, isUser: boolean) => Response | Promise<Response>;
 
 async function handle(c: NodeContext, handler: Handler): Promise<Response> {

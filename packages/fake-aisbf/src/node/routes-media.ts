@@ -5,7 +5,7 @@ import { endpointOf, type FakeNode, splitModel } from './node.js';
 import type { Env, NodeContext } from './node-context.js';
 import { buildProvider } from './provider-handler.js';
 
-/** Everything that is no chat. The method that a released node calls for each, and that none of its providers has (docs/internals/aisbf 1.8). */
+/** Maps each non-chat endpoint to the method that a released node calls for it. No provider class has these methods (docs/internals/aisbf 1.8). */
 const METHODS: Readonly<Record<string, string>> = {
   '/embeddings': 'handle_embeddings',
   '/audio/speech': 'handle_text_to_speech',
@@ -13,7 +13,7 @@ const METHODS: Readonly<Record<string, string>> = {
 };
 
 const HANDLERS: Readonly<Record<string, string>> = { ollama: 'OllamaProviderHandler', kilo: 'KiloProviderHandler' };
-/** What it passes through to a user's provider may take as long as this. */
+/** The timeout of a forwarded request. */
 const TIMEOUT_MS = 300_000;
 
 const parse = (text: string): unknown => {
@@ -29,18 +29,18 @@ async function bodyOf(c: NodeContext): Promise<JsonObject> {
   return isObject(body) ? body : {};
 }
 
-function target(node: FakeNode, body: JsonObject): readonly [provider: string, model: string] {
+function providerAndModel(node: FakeNode, body: JsonObject): readonly [provider: string, model: string] {
   const model = textOf(body['model']);
   const parts = model.includes('/') ? splitModel(node, model) : undefined;
   if (parts === undefined) throw new HttpError(400, "Model must be in format 'provider/model'");
-  // Its choice of a member is broken for anything but chat.
+  // The release can choose a member of a rotation only for chats.
   if (/^(rotations?|autoselect(ions)?)$/.test(parts[0]))
     throw new Error("'RotationHandler' object has no attribute '_select_provider_and_model'");
   return parts;
 }
 
-/** The provider's own answer. */
-async function handedOn(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
+/** Forwards the request and returns the provider's response. */
+async function forward(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
   try {
     const response = await node.upstream.ask({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
     const content = parse(response.text);
@@ -50,41 +50,42 @@ async function handedOn(node: FakeNode, provider: string, url: string, body: Jso
   }
 }
 
-/** Fails for every provider, and the failure counts: three put a healthy one to rest. */
-async function unheardOf(node: FakeNode, c: NodeContext, path: string, method: string): Promise<Response> {
+/** With the quirk `embeddings-fail`, this fails for every provider, and 3 such failures put a healthy provider into cooldown. */
+async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string, method: string): Promise<Response> {
   const body = await bodyOf(c);
-  const [id, model] = target(node, body);
+  const [id, model] = providerAndModel(node, body);
   const config = node.config.providers.get(id);
   if (config === undefined) throw new HttpError(404, `Provider '${id}' not found`);
   const provider = await buildProvider(node, id, null);
   if (provider.state.disabledReason()) throw new HttpError(503, 'Provider temporarily unavailable');
-  // As designed: what a chat's provider is asked for, below the same endpoint.
+  // Without the quirk, the request goes to the same provider endpoint as a chat.
   if (!node.quirks.has('embeddings-fail'))
-    return handedOn(node, id, `${endpointOf(config).replace(/(\/v1)?\/*$/, '')}/v1${path}`, { ...body, model });
+    return forward(node, id, `${endpointOf(config).replace(/(\/v1)?\/*$/, '')}/v1${path}`, { ...body, model });
   await provider.state.recordFailure();
   throw new HttpError(500, `'${HANDLERS[config.type] ?? 'ProviderHandler'}' object has no attribute '${method}'`);
 }
 
-/** On users' paths it is passed through as it is, to global providers too. */
-async function passedThrough(node: FakeNode, c: NodeContext, path: string): Promise<Response> {
+/** On a user's path, the request is simply forwarded, even to a global provider. */
+async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): Promise<Response> {
   const { userId } = c.var.session;
   if (userId === null) throw new HttpError(401, 'Authentication required.');
   const body = await bodyOf(c);
-  const [id, model] = target(node, body);
+  const [id, model] = providerAndModel(node, body);
   const provider = (await node.users.providers(userId)).get(id) ?? node.config.providers.get(id);
   if (provider === undefined) throw new HttpError(404, `Provider '${id}' not found`);
-  return handedOn(node, id, `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`, { ...body, model });
+  return forward(node, id, `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`, { ...body, model });
 }
 
+/** Adds the routes for embeddings, speech, images and transcriptions. */
 export function mediaRoutes(app: Hono<Env>, node: FakeNode): void {
   for (const [path, method] of Object.entries(METHODS)) {
-    for (const base of ['/api/v1', '/api']) app.post(`${base}${path}`, (c) => unheardOf(node, c, path, method));
-    app.post(`/api/u/:username${path}`, (c) => passedThrough(node, c, path));
+    for (const base of ['/api/v1', '/api']) app.post(`${base}${path}`, (c) => handleGlobalRequest(node, c, path, method));
+    app.post(`/api/u/:username${path}`, (c) => handleUserRequest(node, c, path));
   }
   for (const base of ['/api/v1', '/api']) {
     app.post(`${base}/audio/transcriptions`, async (c) => {
       const form = await c.req.parseBody();
-      target(node, { model: textOf(form['model']) });
+      providerAndModel(node, { model: textOf(form['model']) });
       throw new Error("'FormData' object does not support item assignment");
     });
   }

@@ -11,7 +11,7 @@ const KINDS: readonly UserConfigKind[] = ['provider', 'rotation', 'autoselect'];
 const response = (status: number, error?: string): Response =>
   Response.json(error === undefined ? { success: true } : { success: false, error }, { status, headers: { vary: 'Cookie' } });
 
-/** Whose rows are meant. The account in aisbf.json saves into files of its node, which the fake does not. */
+/** Returns the id of the logged-in user, or an error response. The account in aisbf.json saves to files, which the fake does not support. */
 function userOf(session: SessionData | undefined): number | Response {
   if (session === undefined) return response(401, 'Not authenticated');
   const { user_id: userId } = session;
@@ -19,17 +19,17 @@ function userOf(session: SessionData | undefined): number | Response {
 }
 
 async function save(node: FakeNode, c: NodeContext, kind: UserConfigKind, userId: number): Promise<Response> {
-  const named = z.looseObject({ [`${kind}_id`]: z.string().catch(''), config: z.unknown() }).parse(await c.req.json());
-  const id = z.string().parse(named[`${kind}_id`]);
+  const body = z.looseObject({ [`${kind}_id`]: z.string().catch(''), config: z.unknown() }).parse(await c.req.json());
+  const id = z.string().parse(body[`${kind}_id`]);
   if (id === '') return response(400, `${kind}_id required`);
-  await node.database.saveUserConfig(kind, userId, id, named['config'] ?? {});
+  await node.database.saveUserConfig(kind, userId, id, body['config'] ?? {});
   return response(200);
 }
 
-/** What goes wrong is told in the release's words: by status and text, never by an exception. */
+/** Like the release, reports any error as a JSON response with status 500. */
 const guarded = (work: () => Promise<Response>): Promise<Response> => work().catch((error: unknown) => response(500, messageOf(error)));
 
-/** What a user of the database saves and removes on the dashboard: rows, which other processes read when they look for them. */
+/** Adds the dashboard routes with which a user saves and deletes providers, rotations and autoselects in the database. */
 export function savingRoutes(app: Hono<Env>, node: FakeNode, sessionOf: (c: NodeContext) => SessionData | undefined): void {
   for (const kind of KINDS) {
     app.post(`/dashboard/api/${kind}`, (c) => {

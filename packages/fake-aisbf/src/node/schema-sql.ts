@@ -31,7 +31,7 @@ function defaultSql(column: Column): string {
 
 function columnSql(column: Column, dialect: Dialect): string {
   const types = dialect === 'mysql' ? mysqlTypes : sqliteTypes;
-  // `timestamp` is also a column's name; quoted with the sign both databases read.
+  // Names are quoted because one column is called `timestamp`. Both databases accept backticks.
   return `\`${column.name}\` ${types[column.kind] ?? column.kind}${column.notNull ? ' NOT NULL' : ''}${defaultSql(column)}`;
 }
 
@@ -46,19 +46,19 @@ function tableSql(table: Table, dialect: Dialect): string {
   return `CREATE TABLE IF NOT EXISTS \`${table.name}\` (${parts.join(', ')})`;
 }
 
-/** The one row every first start of a release puts in. */
+/** A release inserts this row at its first start. */
 const freeTier = `INTO account_tiers (id, name, description, is_default, is_active)
   VALUES (1, 'Free Tier', 'Default free account tier with unlimited access', 1, 1)`;
 
-/** One statement each, for drivers that take one at a time. */
+/** Returns the schema as separate statements, for drivers that run one at a time. */
 export function schemaStatements(contract: 'aisbf-0.99' | 'playbook', dialect: Dialect): readonly string[] {
   const tables = contract === 'playbook' ? playbookTables : releasedTables;
   return [...tables.map((table) => tableSql(table, dialect)), `INSERT ${dialect === 'mysql' ? 'IGNORE' : 'OR IGNORE'} ${freeTier}`];
 }
 
 /**
- * The tables of a node's MySQL database as one text of several statements (`CREATE TABLE IF NOT EXISTS ...;`), with the default tier's
- * row. Running it twice changes nothing. The playbook's adds `users.tier` and `providers(id, name, type, enabled)`.
+ * Returns an idempotent script that creates a node's MySQL tables and the default account tier.
+ * The `playbook` contract (AISBF as documented) adds `users.tier` and `providers(id, name, type, enabled)`.
  */
 export function schemaSql(contract: 'aisbf-0.99' | 'playbook'): string {
   return `${schemaStatements(contract, 'mysql').join(';\n')};\n`;

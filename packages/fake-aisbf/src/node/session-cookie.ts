@@ -1,6 +1,6 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
-/** What a session cookie holds: all of it, as the release keeps nothing of a session on its side. */
+/** The contents of a session cookie. The release stores no session data on the server. */
 export type SessionData = Readonly<Record<string, string | number | boolean | null>>;
 
 const MAX_AGE_SECONDS = 2_592_000;
@@ -14,22 +14,22 @@ function stampOf(seconds: number): string {
   return bytes.toString('base64url');
 }
 
-/** The `Set-Cookie` line of a session, in the form of Starlette's signed cookie. */
+/** Returns the `Set-Cookie` header of a session, in the format of Starlette's signed cookies. */
 export function sessionCookie(data: SessionData, secret: string, nowSeconds: number): string {
   const value = `${Buffer.from(JSON.stringify(data)).toString('base64')}.${stampOf(nowSeconds)}`;
   return `session=${value}.${signature(value, secret)}; path=/; Max-Age=${MAX_AGE_SECONDS}; httponly; samesite=lax`;
 }
 
-/** The session that a request's cookies carry; undefined where there is none, it is another's, or too old. */
+/** Returns the session in a Cookie header, or undefined if it is missing, wrongly signed or expired. */
 export function readSession(cookies: string, secret: string, nowSeconds: number): SessionData | undefined {
   const signed = /(?:^|;\s*)session=([^;]*)/.exec(cookies)?.[1] ?? '';
   const cut = signed.lastIndexOf('.');
   const value = signed.slice(0, Math.max(0, cut));
-  const [given, right] = [Buffer.from(signed.slice(cut + 1)), Buffer.from(signature(value, secret))];
-  if (cut < 0 || given.length !== right.length || !timingSafeEqual(given, right)) return undefined;
+  const [given, expected] = [Buffer.from(signed.slice(cut + 1)), Buffer.from(signature(value, secret))];
+  if (cut < 0 || given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined;
   const [data = '', stamp = ''] = value.split('.');
-  const made = Buffer.from(stamp, 'base64url');
-  if (made.length !== 4 || nowSeconds - made.readUInt32BE() > MAX_AGE_SECONDS) return undefined;
+  const issuedAt = Buffer.from(stamp, 'base64url');
+  if (issuedAt.length !== 4 || nowSeconds - issuedAt.readUInt32BE() > MAX_AGE_SECONDS) return undefined;
   const parsed: unknown = JSON.parse(Buffer.from(data, 'base64').toString('utf8'));
   return isSession(parsed) ? parsed : undefined;
 }

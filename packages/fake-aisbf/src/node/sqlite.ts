@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { Sql } from './database.js';
 import { schemaStatements } from './schema-sql.js';
 
-/** A database that no file holds. */
+/** SQLite's path for an in-memory database. */
 export const IN_MEMORY = ':memory:';
 
 /** Opens a node's own SQLite database, with its tables. */
@@ -11,7 +11,7 @@ export async function openSqlite(path: string, contract: 'aisbf-0.99' | 'playboo
   const { default: wasm } = await import('node-sqlite3-wasm');
   if (path !== IN_MEMORY) {
     mkdirSync(dirname(path), { recursive: true });
-    // The driver locks by a folder beside the file; a killed node leaves it. Nobody else uses this node's file.
+    // The driver's lock is a folder next to the file, which a killed node leaves behind. No other process uses this file.
     if (existsSync(`${path}.lock`)) rmSync(`${path}.lock`, { recursive: true });
   }
   const database = new wasm.Database(path);

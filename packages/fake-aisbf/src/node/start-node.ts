@@ -8,7 +8,7 @@ import type { SwitchId } from './quirks.js';
 import { openResponseCache } from './response-cache.js';
 import { upstreamClient } from './upstream-client.js';
 
-/** The database of a node that looks up each token once: whoever was let in stays so, whatever becomes of the row. */
+/** Injects the fault `keeps-tokens`: a token that was accepted once stays valid, even after its row is changed or deleted. */
 export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(database: D): D {
   const kept = new Map<string, TokenOwner>();
   return {
@@ -29,7 +29,7 @@ export interface StartOptions {
   readonly log: (line: string) => void;
 }
 
-/** Reads the files once and opens the stores, each with the release's silent fallback. */
+/** Reads the configuration and opens the database and both caches. As in a release, each silently falls back to local storage on failure. */
 export async function startNode({ options, quirks, home, log }: StartOptions): Promise<FakeNode> {
   const config = readNodeConfig(home, log);
   const [opened, cache, responses] = await Promise.all([

@@ -1,56 +1,56 @@
 /**
- * The tables of a released node that the fake uses, as data: names, columns and order as `information_schema` of a real 0.99.87 tells
- * them. Written as data so that the MySQL tables and the SQLite file a node falls back to cannot drift apart.
+ * The AISBF tables that the fake uses. Names, columns and order come from `information_schema` of a real 0.99.87 node.
+ * Both the MySQL schema and the SQLite fallback are generated from this data, so that they cannot drift apart.
  */
 
-/** `id` is the table's own number; the other kinds are named after what they hold. */
+/** `id` is the auto-increment primary key. schema-sql.ts maps each kind to an SQL type. */
 type Kind = 'id' | 'int' | 'flag' | 'double' | 'money' | 'cost' | 'fee' | 'time' | 'text' | 'long-text' | `varchar(${number})`;
 
 export interface Column {
   readonly name: string;
   readonly kind: Kind;
   readonly notNull?: boolean;
-  /** A number, a word, or the current time. */
-  readonly default?: number | string | 'now';
+  /** `now` stands for the current time. */
+  readonly default?: number | string | 'now' | undefined;
 }
 
 export interface Table {
   readonly name: string;
   readonly columns: readonly Column[];
   readonly unique?: readonly (readonly string[])[];
-  /** Column -> table whose `id` it holds. Only MySQL enforces them. */
+  /** The foreign keys, from column to table. Only MySQL enforces them. */
   readonly references?: Readonly<Record<string, string>>;
 }
 
 const id: Column = { name: 'id', kind: 'id' };
 const now = (name: string): Column => ({ name, kind: 'time', default: 'now' });
 const time = (name: string): Column => ({ name, kind: 'time' });
-const words = (name: string, notNull = false): Column => ({ name, kind: 'varchar(255)', notNull });
-const number = (name: string, value?: number): Column => ({ name, kind: 'int', ...(value === undefined ? {} : { default: value }) });
-const needed = (name: string): Column => ({ name, kind: 'int', notNull: true });
+const varchar = (name: string, notNull = false): Column => ({ name, kind: 'varchar(255)', notNull });
+const number = (name: string, value?: number): Column => ({ name, kind: 'int', default: value });
+const requiredInt = (name: string): Column => ({ name, kind: 'int', notNull: true });
 const flag = (name: string, value: 0 | 1): Column => ({ name, kind: 'flag', default: value });
 
 const users: Table = {
   name: 'users',
   columns: [
     id,
-    words('username', true),
-    words('email'),
-    words('display_name'),
-    words('password_hash', true),
+    varchar('username', true),
+    varchar('email'),
+    varchar('display_name'),
+    varchar('password_hash', true),
     { name: 'role', kind: 'varchar(50)', default: 'user' },
-    words('created_by'),
+    varchar('created_by'),
     now('created_at'),
     time('last_login'),
     flag('is_active', 1),
     flag('email_verified', 0),
-    words('verification_token'),
+    varchar('verification_token'),
     time('verification_token_expires'),
     time('last_verification_email_sent'),
     number('tier_id', 1),
     time('subscription_expires'),
     { name: 'stripe_customer_id', kind: 'varchar(100)' },
-    words('reset_password_token'),
+    varchar('reset_password_token'),
     time('reset_password_token_expires'),
     { name: 'profile_pic', kind: 'long-text' },
     flag('can_publish_market', 1),
@@ -62,7 +62,7 @@ const accountTiers: Table = {
   name: 'account_tiers',
   columns: [
     id,
-    words('name', true),
+    varchar('name', true),
     { name: 'description', kind: 'text' },
     { name: 'price_monthly', kind: 'money', default: 0 },
     { name: 'price_yearly', kind: 'money', default: 0 },
@@ -87,8 +87,8 @@ const userApiTokens: Table = {
   name: 'user_api_tokens',
   columns: [
     id,
-    needed('user_id'),
-    words('token', true),
+    requiredInt('user_id'),
+    varchar('token', true),
     { name: 'description', kind: 'text' },
     { name: 'scope', kind: 'varchar(10)', default: 'api' },
     now('created_at'),
@@ -102,7 +102,7 @@ const userApiTokens: Table = {
 /** user_providers, user_rotations and user_autoselects differ in one name only. */
 const userConfig = (table: string, key: string): Table => ({
   name: table,
-  columns: [id, needed('user_id'), words(key, true), { name: 'config', kind: 'text', notNull: true }, now('created_at'), now('updated_at')],
+  columns: [id, requiredInt('user_id'), varchar(key, true), { name: 'config', kind: 'text', notNull: true }, now('created_at'), now('updated_at')],
   unique: [['user_id', key]],
   references: { user_id: 'users' },
 });
@@ -113,18 +113,18 @@ const usage: readonly Table[] = [
     columns: [
       id,
       number('user_id'),
-      words('provider_id', true),
-      words('model_name', true),
-      needed('tokens_used'),
+      varchar('provider_id', true),
+      varchar('model_name', true),
+      requiredInt('tokens_used'),
       number('prompt_tokens'),
       number('completion_tokens'),
       { name: 'actual_cost', kind: 'cost' },
       flag('success', 1),
       number('latency_ms'),
-      words('error_type'),
+      varchar('error_type'),
       number('token_id'),
-      words('rotation_id'),
-      words('autoselect_id'),
+      varchar('rotation_id'),
+      varchar('autoselect_id'),
       { name: 'analytics_kind', kind: 'varchar(32)', default: 'execution' },
       now('timestamp'),
     ],
@@ -133,11 +133,11 @@ const usage: readonly Table[] = [
     name: 'user_token_usage',
     columns: [
       id,
-      needed('user_id'),
+      requiredInt('user_id'),
       number('token_id'),
-      words('provider_id', true),
-      words('model_name', true),
-      needed('tokens_used'),
+      varchar('provider_id', true),
+      varchar('model_name', true),
+      requiredInt('tokens_used'),
       now('timestamp'),
     ],
     references: { user_id: 'users', token_id: 'user_api_tokens' },
@@ -147,7 +147,7 @@ const usage: readonly Table[] = [
 const providerStates: readonly Table[] = [
   {
     name: 'provider_manual_disabled',
-    columns: [id, number('user_id'), words('provider_id', true), now('updated_at')],
+    columns: [id, number('user_id'), varchar('provider_id', true), now('updated_at')],
     unique: [['user_id', 'provider_id']],
   },
   {
@@ -155,9 +155,9 @@ const providerStates: readonly Table[] = [
     columns: [
       id,
       number('user_id'),
-      words('provider_id', true),
+      varchar('provider_id', true),
       { name: 'disabled_until', kind: 'double' },
-      words('disable_reason'),
+      varchar('disable_reason'),
       now('updated_at'),
     ],
     unique: [['user_id', 'provider_id']],
@@ -170,17 +170,17 @@ const housekeeping: readonly Table[] = [
     columns: [
       id,
       { name: 'event_type', kind: 'varchar(64)', notNull: true },
-      words('path'),
+      varchar('path'),
       number('user_id'),
-      words('username'),
-      words('session_id'),
+      varchar('username'),
+      varchar('session_id'),
       { name: 'ip_address', kind: 'varchar(64)' },
       { name: 'country_code', kind: 'varchar(16)' },
       { name: 'method', kind: 'varchar(16)' },
       number('status_code'),
-      words('provider_id'),
-      words('rotation_id'),
-      words('autoselect_id'),
+      varchar('provider_id'),
+      varchar('rotation_id'),
+      varchar('autoselect_id'),
       number('listing_id'),
       number('target_user_id'),
       { name: 'metadata', kind: 'text' },
@@ -189,15 +189,15 @@ const housekeeping: readonly Table[] = [
   },
   {
     name: 'admin_settings',
-    columns: [id, words('setting_key', true), { name: 'setting_value', kind: 'text' }, now('updated_at')],
+    columns: [id, varchar('setting_key', true), { name: 'setting_value', kind: 'text' }, now('updated_at')],
     unique: [['setting_key']],
   },
   {
     name: 'user_subscriptions',
     columns: [
       id,
-      needed('user_id'),
-      needed('tier_id'),
+      requiredInt('user_id'),
+      requiredInt('tier_id'),
       { name: 'status', kind: 'varchar(50)', default: 'active' },
       now('start_date'),
       time('end_date'),
@@ -213,7 +213,7 @@ const housekeeping: readonly Table[] = [
   },
 ];
 
-/** What the released software makes, in an order in which every reference points backwards. */
+/** The tables that released AISBF creates. Each comes after the tables that it references. */
 export const releasedTables: readonly Table[] = [
   users,
   accountTiers,
@@ -226,14 +226,14 @@ export const releasedTables: readonly Table[] = [
   ...housekeeping,
 ];
 
-/** What the playbook's runbook reads and no release has: `users.tier` and a table of providers. */
+/** AISBF's runbook also reads `users.tier` and a table of providers, which no release has. */
 export const playbookTables: readonly Table[] = [
   ...releasedTables.map((table) =>
-    table.name === 'users' ? { ...table, columns: [...table.columns, { ...words('tier'), default: 'free' }] } : table,
+    table.name === 'users' ? { ...table, columns: [...table.columns, { ...varchar('tier'), default: 'free' }] } : table,
   ),
   {
     name: 'providers',
-    columns: [id, words('name', true), { name: 'type', kind: 'varchar(50)', notNull: true }, flag('enabled', 1)],
+    columns: [id, varchar('name', true), { name: 'type', kind: 'varchar(50)', notNull: true }, flag('enabled', 1)],
     unique: [['name']],
   },
 ];

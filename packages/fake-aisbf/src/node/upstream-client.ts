@@ -23,7 +23,7 @@ export interface UpstreamCall {
   readonly timeoutMs: number;
 }
 
-/** How the node reaches providers. */
+/** The HTTP client with which the node calls providers. */
 export interface UpstreamClient {
   ask(call: UpstreamCall): Promise<UpstreamResponse>;
   open(call: UpstreamCall): Promise<UpstreamStream>;
@@ -41,13 +41,13 @@ const headerOf =
 
 const isTimeout = (cause: unknown): boolean => cause instanceof Error && /timeout/i.test(cause.name + cause.message);
 
-/** Loaded at the first call: a node must start quickly, and many in a lab are never asked to chat. */
+/** Undici is loaded at the first call, because a node must start quickly and many test nodes never receive a chat. */
 async function loadUndici() {
   const { EnvHttpProxyAgent, request } = await import('undici');
   return { request, dispatcher: new EnvHttpProxyAgent({ proxyTunnel: false }) };
 }
 
-/** Over the network, through the proxy named in HTTP_PROXY or http_proxy, where there is one (absolute-form requests). */
+/** Creates a client that uses the network. It honours HTTP_PROXY and http_proxy, with absolute-form requests. */
 export function upstreamClient(): UpstreamClient {
   let undici: ReturnType<typeof loadUndici> | undefined;
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {
@@ -57,10 +57,10 @@ export function upstreamClient(): UpstreamClient {
       const response = await request(call.url, {
         method: call.method,
         dispatcher,
-        // A released node makes a client, and so a connection, for every call.
+        // A released node opens a new connection for every call.
         reset: true,
         headers: { ...(call.body === undefined ? {} : { 'content-type': 'application/json' }), ...call.headers },
-        ...(call.body === undefined ? {} : { body: JSON.stringify(call.body) }),
+        body: call.body === undefined ? null : JSON.stringify(call.body),
         headersTimeout: call.timeoutMs,
         bodyTimeout: call.timeoutMs,
       });

@@ -1,10 +1,10 @@
-/** An upstream that did not answer as wanted, with the words the released node's client library has for it. */
+/** A failed call to a provider. The message imitates the client library of a released node. */
 export class UpstreamError extends Error {
   override readonly name = 'UpstreamError';
 
   constructor(
     message: string,
-    /** The upstream's status, where it gave one. */
+    /** The provider's HTTP status, if it responded. */
     readonly status?: number,
     options?: ErrorOptions,
   ) {
@@ -12,14 +12,11 @@ export class UpstreamError extends Error {
   }
 }
 
-const requestFaults = new Set([400, 401, 402, 403, 404, 405, 422]);
+const NON_RETRYABLE_STATUSES = new Set([400, 401, 402, 403, 404, 405, 422]);
 
-/**
- * Whether asking the same provider again is pointless, because it refused this very request. Where the error has no status, the first
- * number of that kind in its text counts.
- */
+/** Returns whether the provider rejected the request itself, so that a retry is useless. Without a status, the error's text is searched for one. */
 export function isNonRetryable(error: unknown): boolean {
-  if (error instanceof UpstreamError && error.status !== undefined) return requestFaults.has(error.status);
+  if (error instanceof UpstreamError && error.status !== undefined) return NON_RETRYABLE_STATUSES.has(error.status);
   const text = error instanceof Error ? error.message : String(error);
-  return [...text.matchAll(/\b([45]\d{2})\b/g)].some((match) => requestFaults.has(Number(match[1])));
+  return [...text.matchAll(/\b([45]\d{2})\b/g)].some((match) => NON_RETRYABLE_STATUSES.has(Number(match[1])));
 }

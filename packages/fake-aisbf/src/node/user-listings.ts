@@ -7,12 +7,10 @@ import { asJson, dumpProvider } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 import { autoselectListing } from './rotation-listings.js';
 
-/**
- * A user's own listings. Released nodes hold users' providers as plain dictionaries and look for attributes on them: their type is
- * "unknown", their models are never listed. A user of role admin sees the global ones as well.
- */
+// These functions build the listings below `/api/u/{username}`. Admin users also see the global configuration. Released nodes store users'
+// providers as dictionaries but read them as objects, so their type is "unknown" and their models are never listed.
 
-/** A listing without a user: authentication is switched off. */
+/** Thrown when a user's listing is requested while authentication is disabled. */
 export class NotAuthenticated extends Error {
   override readonly name = 'NotAuthenticated';
 }
@@ -68,7 +66,7 @@ export async function userModels(
   session: Session,
 ): Promise<{ readonly object: 'list'; readonly data: readonly JsonObject[] }> {
   const userId = userOf(session);
-  // The handlers of all three kinds are made here, and with them the user's providers freeze too.
+  // The release creates all three handlers here, which also caches the user's providers.
   await node.users.providers(userId);
   return { object: 'list', data: await (session.isAdmin ? adminModels(node, userId) : plainModels(node, userId)) };
 }
@@ -78,14 +76,14 @@ const source = (session: Session, word: string): JsonObject => (session.isAdmin 
 export async function userProviders(node: FakeNode, session: Session): Promise<JsonObject> {
   const userId = userOf(session);
   const global = session.isAdmin ? [...node.config.providers] : [];
-  const own = [...(await node.users.providers(userId)).keys()];
+  const personal = [...(await node.users.providers(userId)).keys()];
   return {
     providers: Object.fromEntries([
       ...global.map(([id, config]) => {
         const { name, type, endpoint, models } = config;
         return [id, { name, type, endpoint, models_count: models?.length ?? 0, config: dumpProvider(config), source: 'global' }] as const;
       }),
-      ...own.map(
+      ...personal.map(
         (id) =>
           [id, { name: id, type: 'unknown', endpoint: null, models_count: 0, config: {}, ...source(session, 'user_config') }] as const,
       ),
@@ -96,13 +94,13 @@ export async function userProviders(node: FakeNode, session: Session): Promise<J
 export async function userRotations(node: FakeNode, session: Session): Promise<JsonObject> {
   const userId = userOf(session);
   const global = session.isAdmin ? [...node.config.rotations] : [];
-  const own = [...(await node.users.rotations(userId))];
+  const personal = [...(await node.users.rotations(userId))];
   return {
     rotations: Object.fromEntries([
       ...global.map(
         ([id, config]) => [id, { model_name: config.model_name, providers: asJson(config.providers), source: 'global' }] as const,
       ),
-      ...own.map(([id, config]) => {
+      ...personal.map(([id, config]) => {
         const providers = asJson(config.providers);
         return [id, { model_name: config.model_name || id, providers, ...source(session, 'user_config') }] as const;
       }),
@@ -113,14 +111,14 @@ export async function userRotations(node: FakeNode, session: Session): Promise<J
 export async function userAutoselects(node: FakeNode, session: Session): Promise<JsonObject> {
   const userId = userOf(session);
   const global = session.isAdmin ? [...node.config.autoselects.keys()] : [];
-  const own = [...(await node.users.autoselects(userId))];
+  const personal = [...(await node.users.autoselects(userId))];
   return {
     autoselects: Object.fromEntries([
       ...global.map((id) => {
         const { id: _, ...entry } = autoselectListing(node, id);
         return [id, { ...entry, source: 'global' }] as const;
       }),
-      ...own.map(([id, config]) => {
+      ...personal.map(([id, config]) => {
         const { model_name, description, fallback } = config;
         const models = asJson(config.available_models);
         return [
@@ -166,7 +164,7 @@ async function autoselectModels(node: FakeNode, userId: number): Promise<readonl
   );
 }
 
-/** `GET /api/u/{u}/{word}/models`. Any other word is refused before anything of the user's is read. */
+/** `GET /api/u/{u}/{word}/models`. An unknown `word` is rejected before any of the user's configuration is read. */
 export async function userConfigModels(node: FakeNode, session: Session, word: string): Promise<JsonObject> {
   const userId = userOf(session);
   if (word === 'providers') {

@@ -3,9 +3,9 @@ import { isList, isObject, type Json, type JsonObject } from './json.js';
 import { repr } from './python.js';
 import { findJsonFault } from './python-json.js';
 
-/** Pydantic's complaints about a chat's body, as a client reads them in a 422. */
+// This file imitates Pydantic's validation of a chat request, including the errors in a 422 response.
 
-interface Complaint {
+interface ValidationIssue {
   readonly type: string;
   readonly loc: readonly (string | number)[];
   readonly msg: string;
@@ -15,49 +15,49 @@ interface Complaint {
 
 export type Validated = { readonly ok: true; readonly request: ChatRequest } | { readonly ok: false; readonly body: JsonObject };
 
-const missing = (loc: Complaint['loc'], input: Json): Complaint => ({ type: 'missing', loc, msg: 'Field required', input });
-const notText = (loc: Complaint['loc'], input: Json): Complaint => ({
+const missing = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => ({ type: 'missing', loc, msg: 'Field required', input });
+const notText = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => ({
   type: 'string_type',
   loc,
   msg: 'Input should be a valid string',
   input,
 });
-const notList = (loc: Complaint['loc'], input: Json): Complaint => ({ type: 'list_type', loc, msg: 'Input should be a valid list', input });
+const notList = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => ({ type: 'list_type', loc, msg: 'Input should be a valid list', input });
 
-function text(object: JsonObject, key: string, loc: Complaint['loc']): Complaint[] {
+function checkString(object: JsonObject, key: string, loc: ValidationIssue['loc']): ValidationIssue[] {
   const value = object[key];
   if (value === undefined) return [missing([...loc, key], object)];
   return typeof value === 'string' ? [] : [notText([...loc, key], value)];
 }
 
-function content(value: Json | undefined, loc: Complaint['loc']): Complaint[] {
+function checkContent(value: Json | undefined, loc: ValidationIssue['loc']): ValidationIssue[] {
   if (value === undefined || value === null || typeof value === 'string' || isList(value)) return [];
   return [notText([...loc, 'str'], value), notList([...loc, 'list[dict[any,any]]'], value), notList([...loc, 'list[any]'], value)];
 }
 
-function message(value: Json, index: number): Complaint[] {
+function checkMessage(value: Json, index: number): ValidationIssue[] {
   const loc = ['body', 'messages', index];
   if (!isObject(value)) {
     const msg = 'Input should be a valid dictionary or instance of Message';
     return [{ type: 'model_type', loc, msg, input: value, ctx: { class_name: 'Message' } }];
   }
-  return [...text(value, 'role', loc), ...content(value['content'], [...loc, 'content'])];
+  return [...checkString(value, 'role', loc), ...checkContent(value['content'], [...loc, 'content'])];
 }
 
-function messages(body: JsonObject): Complaint[] {
+function checkMessages(body: JsonObject): ValidationIssue[] {
   const value = body['messages'];
   if (value === undefined) return [missing(['body', 'messages'], body)];
-  return isList(value) ? value.flatMap(message) : [notList(['body', 'messages'], value)];
+  return isList(value) ? value.flatMap(checkMessage) : [notList(['body', 'messages'], value)];
 }
 
-const truths = new Map<Json, boolean>([
+const BOOLEAN_SPELLINGS = new Map<Json, boolean>([
   ...['true', 't', 'yes', 'y', 'on', '1'].map((word) => [word, true] as const),
   ...['false', 'f', 'no', 'n', 'off', '0'].map((word) => [word, false] as const),
   [1, true],
   [0, false],
 ]);
 
-function number(body: JsonObject, key: string, kind: 'float' | 'int'): Complaint[] {
+function checkNumber(body: JsonObject, key: string, kind: 'float' | 'int'): ValidationIssue[] {
   const value = body[key];
   if (value === undefined || value === null || typeof value === 'number') return [];
   const loc = ['body', key];
@@ -74,15 +74,15 @@ function number(body: JsonObject, key: string, kind: 'float' | 'int'): Complaint
   ];
 }
 
-function toTruth(value: Json | undefined): boolean | undefined {
+function toBoolean(value: Json | undefined): boolean | undefined {
   if (value === undefined || value === null) return false;
   if (typeof value === 'boolean') return value;
-  return truths.get(typeof value === 'string' ? value.toLowerCase() : value);
+  return BOOLEAN_SPELLINGS.get(typeof value === 'string' ? value.toLowerCase() : value);
 }
 
-function stream(body: JsonObject): Complaint[] {
+function checkStream(body: JsonObject): ValidationIssue[] {
   const value = body['stream'];
-  if (toTruth(value) !== undefined) return [];
+  if (toBoolean(value) !== undefined) return [];
   const loc = ['body', 'stream'];
   if (typeof value === 'string')
     return [{ type: 'bool_parsing', loc, msg: 'Input should be a valid boolean, unable to interpret input', input: value }];
@@ -91,7 +91,7 @@ function stream(body: JsonObject): Complaint[] {
 
 const toNumber = (value: Json | undefined): number | null | undefined => (value === undefined || value === null ? value : Number(value));
 
-/** The body as it goes on: what is not named here is dropped. */
+/** Keeps only the fields that are passed on to providers. */
 function toRequest(body: JsonObject): ChatRequest {
   const { tools, tool_choice: toolChoice } = body;
   const temperature = toNumber(body['temperature']);
@@ -100,19 +100,19 @@ function toRequest(body: JsonObject): ChatRequest {
     model: typeof body['model'] === 'string' ? body['model'] : '',
     messages: isList(body['messages']) ? body['messages'] : [],
     temperature: temperature === undefined ? 1 : temperature,
-    ...(maxTokens === undefined ? {} : { maxTokens }),
-    stream: toTruth(body['stream']) ?? false,
-    ...(tools === undefined ? {} : { tools }),
-    ...(toolChoice === undefined ? {} : { toolChoice }),
+    maxTokens,
+    stream: toBoolean(body['stream']) ?? false,
+    tools,
+    toolChoice,
   };
 }
 
-const refused = (detail: readonly Complaint[], body: Json): Validated => ({
+const refused = (detail: readonly ValidationIssue[], body: Json): Validated => ({
   ok: false,
   body: { detail: detail.map((complaint) => ({ ...complaint })), body },
 });
 
-/** Reads a chat's body. @param strict false for routes that take any object (`/api/{provider}/chat/completions`). */
+/** Parses and validates a chat request. @param strict false for routes that accept any object (`/api/{provider}/chat/completions`) */
 export function validateChat(raw: string, strict = true): Validated {
   if (raw === '') return refused([missing(['body'], null)], 'None');
   const fault = findJsonFault(raw);
@@ -128,14 +128,14 @@ export function validateChat(raw: string, strict = true): Validated {
       typeof body === 'string' ? body : repr(body),
     );
   }
-  const complaints = strict
+  const issues = strict
     ? [
-        ...text(body, 'model', ['body']),
-        ...messages(body),
-        ...number(body, 'max_tokens', 'int'),
-        ...number(body, 'temperature', 'float'),
-        ...stream(body),
+        ...checkString(body, 'model', ['body']),
+        ...checkMessages(body),
+        ...checkNumber(body, 'max_tokens', 'int'),
+        ...checkNumber(body, 'temperature', 'float'),
+        ...checkStream(body),
       ]
     : [];
-  return complaints.length > 0 ? refused(complaints, body) : { ok: true, request: toRequest(body) };
+  return issues.length > 0 ? refused(issues, body) : { ok: true, request: toRequest(body) };
 }

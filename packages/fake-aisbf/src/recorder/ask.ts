@@ -2,27 +2,27 @@ import { request } from 'undici';
 import { type HostNames, judged, normalise } from './normalise.js';
 import { authorization, type RecordedResponse, type Row } from './recording.js';
 
-const oneText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
+const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
 
 /**
- * Asks one row of a node and normalises what it answers.
- * @throws when the node does not answer within two minutes (a failing rotation may take half of one).
+ * Sends one request of a recording to a node and returns the normalised response.
+ * @throws if the node does not respond within 2 minutes (a failing rotation can take 30 seconds)
  */
 export async function ask(url: string, row: Row, hosts: HostNames): Promise<RecordedResponse> {
   const text = row.text ?? (row.body === undefined ? undefined : JSON.stringify(row.body));
   const response = await request(new URL(row.path, url), {
     method: row.method,
     headers: { ...authorization(row.bearer), ...(text === undefined ? {} : { 'content-type': 'application/json' }) },
-    ...(text === undefined ? {} : { body: text }),
+    body: text ?? null,
     headersTimeout: 120_000,
     bodyTimeout: 120_000,
   }).catch((cause: unknown) => {
     throw new Error(`Failed to request ${row.method} ${row.path} (${row.id}): no response. Please check that the node runs.`, { cause });
   });
-  const headers = Object.entries(response.headers).map(([name, value]) => [name, oneText(value)] as const);
+  const headers = Object.entries(response.headers).map(([name, value]) => [name, headerText(value)] as const);
   return normalise({
     status: response.statusCode,
-    contentType: oneText(response.headers['content-type']),
+    contentType: headerText(response.headers['content-type']),
     headers: judged(headers),
     text: await response.body.text(),
     hosts,

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import type { RecordOptions } from './record-topics.js';
 
-const more = (value: string, before: readonly string[]): readonly string[] => [...before, value];
+const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-/** Records a node, in the form that the contract suite compares fake nodes with. */
+/** Defines `fake-aisbf record`, which records a real node's responses. The contract suite compares the fake node with them. */
 export function recordCommand(): Command {
   return new Command('record')
     .description(
@@ -11,9 +11,9 @@ export function recordCommand(): Command {
     )
     .requiredOption('--url <url>', 'base URL of the node')
     .option('--out <folder>', 'folder for the files, one for each topic', 'recordings')
-    .option('--upstream <host:port>', 'an upstream address, in order; recorded as upstream-1.invalid and so on', more, [])
+    .option('--upstream <host:port>', 'an upstream address, in order; recorded as upstream-1.invalid and so on', collect, [])
     .option('--fresh <command>', 'run before each topic: starts the node anew, empties its Redis, resets the upstreams')
-    .option('--topic <name>', 'only this topic (repeatable)', more, [])
+    .option('--topic <name>', 'only this topic (repeatable)', collect, [])
     .action(async (options: RecordOptions) => {
       const { recordTopics } = await import('./record-topics.js');
       await recordTopics(options);

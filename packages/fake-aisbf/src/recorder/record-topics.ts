@@ -15,7 +15,7 @@ export interface RecordOptions {
   readonly topic: readonly string[];
 }
 
-const say = (line: string): void => {
+const log = (line: string): void => {
   process.stderr.write(`${line}\n`);
 };
 
@@ -23,13 +23,13 @@ async function record(topic: Topic, options: RecordOptions, hosts: HostNames): P
   const recordings: Recording[] = [];
   for (const row of topic.rows) {
     const { id, ...request } = row;
-    // One after the other: rows build on what the rows before them did to the node.
+    // Requests are sequential, because each depends on the state that the earlier ones left in the node.
     recordings.push({ id, request, response: await ask(options.url, row, hosts) });
   }
   return recordings;
 }
 
-/** Records each chosen topic, one after the other. @throws where there is none */
+/** Records each selected topic (a list of related requests) into its own file. @throws if no topic matches */
 export async function recordTopics(options: RecordOptions): Promise<void> {
   const hosts: HostNames = options.upstream.map((address, index) => [address, `upstream-${index + 1}.invalid`] as const);
   const chosen = topics.filter((topic) => (options.topic.length === 0 ? topic.needs === undefined : options.topic.includes(topic.name)));
@@ -43,6 +43,6 @@ export async function recordTopics(options: RecordOptions): Promise<void> {
     if (options.fresh) await execaCommand(options.fresh, { shell: true, stdin: 'ignore' });
     const recordings = await record(topic, options, hosts);
     await writeFile(join(options.out, `${topic.name}.json`), `${JSON.stringify(recordings, null, 2)}\n`);
-    say(`${topic.name}: ${recordings.length} recorded`);
+    log(`${topic.name}: ${recordings.length} recorded`);
   }
 }

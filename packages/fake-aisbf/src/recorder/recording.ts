@@ -1,4 +1,4 @@
-/** What was asked of a released node and what it answered, as kept in `fixtures/recordings/RELEASE/TOPIC.json`. */
+/** A request to a released node and its response, as stored in `fixtures/recordings/RELEASE/TOPIC.json`. */
 export interface Recording {
   readonly id: string;
   readonly request: RecordedRequest;
@@ -8,10 +8,10 @@ export interface Recording {
 export interface RecordedRequest {
   readonly method: string;
   readonly path: string;
-  /** Who asks, never the token itself. */
+  /** Names the credentials. The token itself is never stored. */
   readonly bearer: Bearer;
   readonly body?: unknown;
-  /** A body that is no JSON, sent as it is. */
+  /** A raw body that is not JSON. */
   readonly text?: string;
 }
 
@@ -19,14 +19,14 @@ export interface RecordedResponse {
   readonly status: number;
   /** As sent, '' where the node sent none. */
   readonly contentType: string;
-  /** The judged ones only, lower case, sorted. */
+  /** Only the compared headers, in lower case and sorted. */
   readonly headers: Readonly<Record<string, string>>;
   /** Exactly one of these two: the parsed body where it is JSON, else its text. */
   readonly json?: unknown;
   readonly body?: string;
 }
 
-/** Names for the ways to (not) show a token. The recording cluster's own tokens stand behind them. */
+/** The credentials that a request can use. Each name stands for a token of the recording cluster and the header that carries it. */
 export const bearers = [
   'none',
   'wrong',
@@ -63,7 +63,7 @@ const tokens: Readonly<Record<Bearer, string>> = {
   'user-admin': 'root1-tok',
 };
 
-/** The header a bearer sends: the recording cluster's tokens are public test words. */
+/** Returns the header for the credentials. The recording cluster's tokens are public test values. */
 export function authorization(bearer: Bearer): Readonly<Record<string, string>> {
   if (bearer === 'none') return {};
   if (bearer === 'global-as-x-api-key') return { 'x-api-key': tokens[bearer] };
@@ -74,12 +74,12 @@ export function authorization(bearer: Bearer): Readonly<Record<string, string>> 
 /** Every token that must not show in a recording. */
 export const secretWords: readonly string[] = [...new Set(Object.values(tokens)), 'sk-stub'].filter((token) => token !== '');
 
-/** A row of a topic before it is answered. */
+/** A request that is to be recorded. */
 export interface Row extends RecordedRequest {
   readonly id: string;
 }
 
-/** Rows that are asked one after the other of a node that has just been started with an empty Redis. */
+/** Related requests, which are sent in order to a freshly started node with an empty Redis. */
 export interface Topic {
   readonly name: string;
   readonly about: string;

@@ -1,6 +1,6 @@
 import type { Bearer, Row } from './recording.js';
 
-/** `GET path` as somebody; the id is what the row shows. */
+/** Defines a GET request to record. The id describes the case. */
 export const get = (id: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: 'GET', path, bearer });
 
 export const method = (id: string, verb: string, path: string, bearer: Bearer = 'global'): Row => ({ id, method: verb, path, bearer });
@@ -12,7 +12,7 @@ interface Chat {
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
-/** A chat with one user message. Unless told otherwise its text is the row's id, so that no two rows share a cache entry. */
+/** Defines a chat with one user message. Its text defaults to the id, so that no two requests share a cache entry. */
 export const chat = (
   id: string,
   model: string,

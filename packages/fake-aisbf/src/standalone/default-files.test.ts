@@ -4,7 +4,7 @@ import { defaultFiles } from './default-files.js';
 
 const configOf = (more: readonly string[]) => toNodeConfig(defaultFiles(more), { home: '/', sessionSecret: '' });
 
-test('models of one provider are together, and none appears twice', () => {
+test('groups models by provider, without duplicates', () => {
   const { providers } = configOf(['openai/gpt-5', 'openai/org/small', 'alpha/chat-model', 'alpha/other']);
   const models = [...providers].map(([id, { models: list }]) => [id, list?.map(({ name }) => name)]);
   expect(models).toEqual([

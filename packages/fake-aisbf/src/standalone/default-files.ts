@@ -1,7 +1,7 @@
 import type { NodeFiles } from '../node/config.js';
 
 const MODEL = 'chat-model';
-/** The heaviest is preferred, the other one takes over when it fails. */
+/** The provider with the highest weight is preferred. The other takes over when it fails. */
 const PROVIDERS = [
   { id: 'alpha', weight: 10 },
   { id: 'beta', weight: 5 },
@@ -40,8 +40,8 @@ function split(model: string): readonly [kind: string, name: string] {
 
 /**
  * The configuration files of a node with two providers, one rotation over them and one autoselect.
- * @param more models to have beside those, as clients name them
- * @throws where one of them is no model of a node
+ * @param more additional models, as clients name them
+ * @throws if a model name has no slash
  */
 export function defaultFiles(more: readonly string[]): NodeFiles {
   const models = [...new Set([...DEFAULT_MODELS, ...more])].map(split);
@@ -55,5 +55,5 @@ export function defaultFiles(more: readonly string[]): NodeFiles {
   };
 }
 
-/** The provider that a user has alone. */
+/** Returns the configuration of a user's personal provider. */
 export const ownProvider = (id: string) => provider(id, [MODEL]);

@@ -2,7 +2,7 @@ import type { Behaviour } from '../upstreams/behaviour.js';
 import type { ScriptRule } from '../upstreams/script.js';
 import type { ProviderRequest } from './hosted-providers.js';
 
-/** Everything has a default: a node of the default release with two providers, a rotation and an autoselect. */
+/** All options are optional. By default, the node imitates the default release and has two providers, a rotation and an autoselect. */
 export interface FakeAisbfOptions {
   /** Default: a free port. */
   readonly port?: number | undefined;
@@ -10,7 +10,7 @@ export interface FakeAisbfOptions {
   readonly release?: string | undefined;
   /** `aisbf-0.99` is the released software (default), `playbook` the documented one. */
   readonly contract?: 'aisbf-0.99' | 'playbook' | undefined;
-  /** Models to have beside the default ones, as the client names them: `rotation/support`, `autoselect/coding`, `openai/gpt-5`. */
+  /** Additional models, as the client names them: `rotation/support`, `autoselect/coding`, `openai/gpt-5`. */
   readonly models?: readonly string[] | undefined;
   /**
    * A folder with the configuration of a node in `.aisbf`, used instead of the default one. Its providers are replaced by fake ones, its
@@ -21,9 +21,9 @@ export interface FakeAisbfOptions {
   readonly cooldownSeconds?: number | undefined;
   /** More requests than this in a minute get the node's own 429. Default: no limit. */
   readonly requestsPerMinute?: number | undefined;
-  /** False: equal requests reach a provider each time. Default: as configured, which is true. */
+  /** If false, identical requests reach a provider every time. Default: as configured, which is true. */
   readonly responseCache?: boolean | undefined;
-  /** True: the node waits before it repeats a failed call to a provider, 1.5 s in all, as released nodes do. Default false. */
+  /** If true, the node waits between retries of a failed provider call, 1.5 s in total, as released nodes do. Default: false. */
   readonly retryDelays?: boolean | undefined;
   /** Receives a line for each request to the node and to a provider, and what the node logs. */
   readonly log?: ((line: string) => void) | undefined;
@@ -44,29 +44,29 @@ export interface FakeNodeControls {
    * @param username `alice` for that user's paths; by default the client uses the global token and `/api/v1`
    */
   clientOptions(username?: string): ClientOptions;
-  /** For everything but the paths of users. */
+  /** The token for all paths except those of users. */
   readonly globalToken: string;
   /** What `GET /api/v1/models` lists. */
   readonly models: readonly string[];
-  /** For `/api/u/NAME/...`. */
+  /** A predefined user, for the paths below `/api/u/NAME/`. */
   readonly user: { readonly name: string; readonly token: string; readonly models: readonly string[] };
   /** The completions and embeddings that providers received, oldest first. */
   requests(): readonly ProviderRequest[];
   /**
-   * Changes how providers respond to completions, also to those that wait.
-   * @param provider the id of one; default every provider
+   * Changes how providers respond to completions, including requests that are still waiting.
+   * @param provider the id of one provider; the default is all providers
    * @throws if the behaviour or the provider is unknown
    */
   behave(behaviour: Behaviour, provider?: string): void;
   /**
-   * Says what providers answer: a text, JSON, a tool call or an embedding. The rules replace the earlier ones.
-   * @throws where a rule is malformed or names an unknown provider
+   * Sets what providers return: a text, JSON, a tool call or an embedding. The rules replace any earlier ones.
+   * @throws if a rule is malformed or names an unknown provider
    */
   script(rules: readonly ScriptRule[]): void;
 }
 
 /** A node that listens on `http://127.0.0.1:PORT`. */
 export interface FakeAisbf extends FakeNodeControls, AsyncDisposable {
-  /** Ends the node and every request to it. Nothing stays behind. */
+  /** Stops the node and aborts its open requests. It leaves nothing behind. */
   stop(): Promise<void>;
 }

@@ -6,21 +6,21 @@ import { responder } from '../upstreams/handlers.js';
 import { ProviderState } from '../upstreams/provider-state.js';
 import { parseScript, type ScriptRule } from '../upstreams/script.js';
 
-/** What a provider received: a completion or an embedding. */
+/** A completion or embedding request that a provider received. */
 export interface ProviderRequest {
-  /** Its id in the configuration. */
+  /** The provider's id in the configuration. */
   readonly provider: string;
   readonly path: string;
-  /** As the node sent it: `model`, `messages`, `temperature`, `tools` and so on. */
+  /** The body as the node sent it: `model`, `messages`, `temperature`, `tools` and so on. */
   readonly body: { readonly [key: string]: Json | undefined };
 }
 
-/** Fake providers in the node's own process: a call to any address ends there. */
+/** Fake providers that run in the node's own process. They receive every provider call, whatever its address. */
 export interface HostedProviders {
   readonly client: UpstreamClient;
   /** Oldest first. */
   readonly requests: readonly ProviderRequest[];
-  /** @param provider the id of one; default every provider */
+  /** @param provider the id of one provider; the default is all providers */
   behave(behaviour: Behaviour, provider?: string): void;
   script(rules: readonly ScriptRule[]): void;
 }
@@ -35,10 +35,10 @@ function hosted(id: string): Hosted {
   return { state, respond: responder(state) };
 }
 
-/** What a node that has ended still waits for: it asks no other provider, and is forgotten. */
+/** After the node is closed, calls never settle. An error would make the node fail over to another provider. */
 const never = <T>(): Promise<T> => new Promise(() => undefined);
 
-const lost = (cause: unknown) => new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
+const connectionLostError = (cause: unknown) => new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
 
 function streamOf(response: Response): UpstreamStream {
   return {
@@ -70,7 +70,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
     const found = providers.get(id);
     if (found === undefined)
       throw new Error(
-        `Failed to find the provider ${id}: the node has none of that id. Please use one of ${[...providers.keys()].join(', ')}.`,
+        `Failed to find the provider ${id}: the node has no provider with that id. Please use one of ${[...providers.keys()].join(', ')}.`,
       );
     return found;
   };
@@ -109,7 +109,7 @@ export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders
       async ask(call) {
         const { status, header, body } = await open(call);
         const text = await body.text().catch((cause: unknown) => {
-          throw lost(cause);
+          throw connectionLostError(cause);
         });
         return { status, header, text };
       },

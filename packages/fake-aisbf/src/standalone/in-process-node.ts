@@ -22,7 +22,7 @@ export interface NewUser {
   readonly provider: string;
 }
 
-/** Adds a user without a tier: with one, releases respond 500 to nearly everything. */
+/** Adds a user without an account tier, because releases return 500 for most requests of a user who has one. */
 async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
   await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
   await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
@@ -30,13 +30,13 @@ async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<vo
   await sql.query('INSERT INTO user_providers (user_id, provider_id, config) VALUES (1, ?, ?)', [provider, config]);
 }
 
-/** Fixed, so that a client can be configured once. They are good for this node only. */
+/** The tokens are constant, so that a client can be configured once. They are valid only for this node. */
 const GLOBAL_TOKEN = 'global-token';
 const USER = { name: 'alice', token: 'alice-token', provider: 'personal' } as const;
 
 const ignore = (): void => undefined;
 
-/** The configuration with what the options change. */
+/** Reads the configuration and applies the options to it. */
 function configOf(options: FakeAisbfOptions): NodeConfig {
   const { cooldownSeconds, requestsPerMinute, responseCache } = options;
   const config = readConfig(options);
@@ -60,11 +60,11 @@ function configOf(options: FakeAisbfOptions): NodeConfig {
   };
 }
 
-/** A node over stores in memory. */
+/** Creates a node whose database and caches are in memory. */
 async function nodeOf(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
   const { port = 0, release = DEFAULT_RELEASE, contract = 'aisbf-0.99', log = ignore } = options;
   if (valid(release) === null)
-    throw new Error(`Failed to behave like release ${release}: it is no version. Please write it as ${DEFAULT_RELEASE}.`);
+    throw new Error(`Failed to behave like release ${release}: it is not a version number. Please write it as ${DEFAULT_RELEASE}.`);
   const nodeOptions = { port, release, contract, quirk: [], noQuirk: [] };
   const [sql, cache, responses] = await Promise.all([
     openSqlite(IN_MEMORY, contract),

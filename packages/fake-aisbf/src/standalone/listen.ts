@@ -11,7 +11,7 @@ export interface Listening {
 
 /** Serves on loopback. @param port 0 for a free one */
 export async function listen(port: number, fetch: (request: Request) => Promise<Response>): Promise<Listening> {
-  // The caller's process keeps its own Request and Response.
+  // The adapter must not replace the global Request and Response in the caller's process.
   const listener = getRequestListener(fetch, { overrideGlobalObjects: false });
   const server = createServer({ requestTimeout: 0 }, (request, response) => void listener(request, response));
   server.listen(port, LOOPBACK);

@@ -11,22 +11,22 @@ export interface ConfigChoice {
   readonly models?: readonly string[] | undefined;
 }
 
-const whyOf = (error: unknown): string => {
+const describeError = (error: unknown): string => {
   if (error instanceof z.ZodError) return z.prettifyError(error);
   return error instanceof Error ? error.message : String(error);
 };
 
-/** The configuration in a home folder, which stays as it is, or the default one. */
+/** Reads the configuration in `home` without changing any file. Without `home`, it returns the default configuration. */
 export function readConfig({ home, models = [] }: ConfigChoice): NodeConfig {
   const sessionSecret = randomBytes(32).toString('hex');
   if (home === undefined) return toNodeConfig(defaultFiles(models), { home: homedir(), sessionSecret });
   if (models.length > 0)
-    throw new Error(`Failed to add models to the configuration in ${home}: a configuration has its own. Please give only one of the two.`);
+    throw new Error(`Failed to add models to the configuration in ${home}: it defines its own models. Please set either home or models.`);
   if (!existsSync(join(home, '.aisbf')))
     throw new Error(`Failed to read the configuration in ${home}: it has no folder .aisbf. Please name the folder above it.`);
   try {
     return toNodeConfig(readNodeFiles(home), { home, sessionSecret });
   } catch (cause) {
-    throw new Error(`Failed to read the configuration in ${home}: ${whyOf(cause)}. Please repair it.`, { cause });
+    throw new Error(`Failed to read the configuration in ${home}: ${describeError(cause)}. Please repair it.`, { cause });
   }
 }

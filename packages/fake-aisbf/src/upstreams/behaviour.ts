@@ -1,19 +1,19 @@
 import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
 
-/** How a provider answers completions. Model listings are answered as usual whatever the behaviour, but for `refuse`. */
+/** How a fake provider responds to completions. Only `refuse` also affects model listings. */
 export const behaviourSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('answer') }),
-  /** The same text whatever the prompt says, as of a model that does not do as it is told. */
+  /** Returns the same text for every prompt, like a model that ignores its instructions. */
   z.strictObject({ kind: z.literal('same-text'), text: z.string().optional() }),
   z.strictObject({ kind: z.literal('status'), status: z.int().min(200).max(599), retryAfter: z.number().optional() }),
   z.strictObject({ kind: z.literal('slow'), ms: z.number().nonnegative() }),
   z.strictObject({ kind: z.literal('hang') }),
   z.strictObject({ kind: z.literal('broken-json') }),
-  /** Streams stop in the middle, other answers too. */
+  /** Cuts the response off in the middle, whether it is streamed or not. */
   z.strictObject({ kind: z.literal('truncated-stream') }),
   z.strictObject({ kind: z.literal('usage'), totalTokens: z.int().positive() }),
-  /** The port is closed; healing opens the same one again. */
+  /** Closes the port. The next behaviour reopens the same port. */
   z.strictObject({ kind: z.literal('refuse') }),
 ]);
 export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
@@ -45,7 +45,7 @@ export function parseBehaviour(behaviour: unknown): Behaviour {
   throw new Error(`Failed to set the behaviour ${kind}: ${problems}. Please pass an object of the form { ${fields} }.`, { cause: error });
 }
 
-/** Forms of a good response. A provider keeps its dialect whatever its behaviour. */
+/** The variants of a successful response that real providers produce. A provider's dialect is independent of its behaviour. */
 export const dialectSchema = z.enum([
   'plain',
   'reasoning',
@@ -62,7 +62,7 @@ export const dialectSchema = z.enum([
 ]);
 export type Dialect = z.infer<typeof dialectSchema>;
 
-/** A request as a provider got it. */
+/** A request that a provider received. */
 export const upstreamRequestSchema = z.object({
   path: z.string(),
   /** Null where the request names none. */
@@ -74,15 +74,15 @@ export const upstreamRequestSchema = z.object({
 });
 export type UpstreamRequest = Readonly<z.infer<typeof upstreamRequestSchema>>;
 
-/** What the control port tells of one provider. */
+/** The control API's report on one provider. */
 export const providerReportSchema = z.object({
   port: z.number(),
-  /** Completions and embeddings asked for so far. */
+  /** The number of completion and embedding requests so far. */
   count: z.number(),
   requests: z.array(upstreamRequestSchema),
 });
 export type ProviderReport = z.infer<typeof providerReportSchema>;
 
-/** What the process of the providers writes once all its ports are open. */
+/** The providers' process writes this to a file once all its ports are open. */
 export const portsSchema = z.object({ control: z.number(), providers: z.record(z.string(), z.number()) });
 export type Ports = z.infer<typeof portsSchema>;

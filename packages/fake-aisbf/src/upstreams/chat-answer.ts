@@ -30,15 +30,15 @@ function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
   return tool === undefined ? undefined : { tool, text: '{}' };
 }
 
-/** What a provider answers to its completion of that number. */
+/** Decides what a fake provider replies to a chat. `number` counts its completions, from 1. */
 export function chatAnswer(state: ProviderState, number: number, request: Completion): ChatAnswer {
-  // An autoselect's question quotes the client's prompt, so the script must not see it.
+  // An autoselect's selection prompt quotes the client's prompt, so the script must not be applied to it.
   const choice = firstChoice(request.text);
   if (choice !== undefined) {
     return { text: toldToSay(request.text) ?? `<aisbf_model_autoselection>${state.select ?? choice}</aisbf_model_autoselection>` };
   }
   if (state.behaviour.kind === 'same-text') return { text: state.behaviour.text ?? 'Certainly. Here is what you wanted.' };
-  // The checker tells responses apart by such words, so a broad rule must not replace them.
+  // The checker identifies responses by a repeated word, so a broad script rule must not replace it.
   const word = toldToSay(request.text);
   if (word !== undefined) return { text: word };
   const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })

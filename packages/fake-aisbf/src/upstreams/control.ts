@@ -10,7 +10,7 @@ export interface HostedProvider {
   readonly server: ProviderServer;
 }
 
-/** The routes by which the lab sets and reads its providers. */
+/** Creates the HTTP API through which the lab configures and inspects its fake providers. */
 export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono {
   const app = new Hono();
   app.get('/providers/:name', (context) => {

@@ -19,7 +19,7 @@ function toolCallForm(name: string, argumentsOf: (text: string) => string): Open
   };
 }
 
-/** How each dialect differs in OpenAI's protocol. */
+/** A dialect imitates the response format of some real providers. This table lists how each differs from plain OpenAI responses. */
 const FORMS: Readonly<Record<Dialect, OpenaiForm>> = {
   plain: {},
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
@@ -50,13 +50,13 @@ export function protocolIn(dialect: Dialect, name: 'openai' | 'ollama', tool?: s
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
 }
 
-/** What a model of that dialect makes of its text, in either protocol. */
+/** Returns the text as a model of that dialect would write it, in either protocol. */
 export function textIn(dialect: Dialect, text: Said['text']): string {
   if (dialect === 'empty') return '';
   return dialect === 'think-tags' ? `${THOUGHT}${text}` : text;
 }
 
-/** A model that reasons without showing it has no text because it used all the tokens that a short chat allows. */
+/** A model with hidden reasoning returns no text because it has used all the tokens that a short chat allows. */
 const HIDDEN_REASONING_TOKENS = 64;
 
 export const usageIn = (dialect: Dialect, usage: Said['usage']): Said['usage'] =>

@@ -26,7 +26,7 @@ export function embeddingList(state: ProviderState, body: unknown): object {
     const rule = matchingRules(state.script ?? [], { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
     const wanted = rule?.embedding ?? { size: dimensions };
     const vector = Array.isArray(wanted) ? wanted : vectorOf(text, wanted.size);
-    // OpenAI's SDKs ask for base64 unless they are told otherwise.
+    // OpenAI's SDKs request base64 by default.
     return { object: 'embedding', index, embedding: encoding_format === 'base64' ? toBase64(vector) : vector };
   });
   return { object: 'list', model, data };

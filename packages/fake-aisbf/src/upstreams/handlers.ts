@@ -7,9 +7,9 @@ import type { ProviderState } from './provider-state.js';
 import { inPieces, type Protocol, type Said } from './response.js';
 
 const MODELS = ['m1', 'm2'] as const;
-const USUAL_USAGE = { prompt: 3, completion: 5 } as const;
+const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
-/** The request handlers of one provider: Ollama's protocol and OpenAI's, whatever the host and whatever stands before the path. */
+/** Returns one provider's handlers for the Ollama and OpenAI protocols. They match any host and any path prefix. */
 function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
   return [
     http.get('*/api/tags', () => HttpResponse.json({ models: MODELS.map((name) => ({ name, model: name })) })),
@@ -22,7 +22,7 @@ function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
   ];
 }
 
-/** What one provider responds to a request for any host. */
+/** Returns the fetch handler of one fake provider. */
 export function responder(state: ProviderState): (request: Request) => Promise<Response> {
   const handlers = [...upstreamHandlers(state)];
   return async (request) => {
@@ -35,13 +35,13 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
   const completion = readCompletion(await request.json().catch(() => undefined));
   const { model, stream, text } = completion;
   const number = state.nextNumber();
-  const refused = await waitedOrRefused(state, request);
+  const refused = await delayOrReject(state, request);
   if (refused !== undefined) return refused;
-  // Nobody lets a model choose routes that gives no usable text.
+  // An autoselect's selection prompt always gets a plain response: no operator would select routes with a model that returns no usable text.
   const dialect = firstChoice(text) === undefined ? (state.dialect ?? 'plain') : 'plain';
   const answer = chatAnswer(state, number, completion);
   const protocol = protocolIn(dialect, name, answer.tool);
-  const said: Said = {
+  const content: Said = {
     provider: state.name,
     number,
     model,
@@ -49,25 +49,25 @@ async function complete(state: ProviderState, request: Request, name: 'openai' |
     usage: usageIn(dialect, usageOf(state)),
   };
   const { kind } = state.behaviour;
-  if (kind === 'broken-json') return broken(stream, protocol);
+  if (kind === 'broken-json') return malformedResponse(stream, protocol);
   const cut = kind === 'truncated-stream';
-  if (stream) return new HttpResponse(inPieces(protocol.stream(said), cut), { headers: { 'content-type': protocol.streamType } });
-  if (!cut) return HttpResponse.json(protocol.whole(said));
-  const whole = JSON.stringify(protocol.whole(said));
+  if (stream) return new HttpResponse(inPieces(protocol.stream(content), cut), { headers: { 'content-type': protocol.streamType } });
+  if (!cut) return HttpResponse.json(protocol.whole(content));
+  const whole = JSON.stringify(protocol.whole(content));
   return new HttpResponse(inPieces([whole.slice(0, 10), whole.slice(10, 20)], true), { headers: { 'content-type': 'application/json' } });
 }
 
 async function embed(state: ProviderState, request: Request): Promise<Response> {
   const body: unknown = await request.json().catch(() => undefined);
   state.nextNumber();
-  const refused = await waitedOrRefused(state, request);
+  const refused = await delayOrReject(state, request);
   if (refused !== undefined) return refused;
   const { prompt } = usageOf(state);
   return HttpResponse.json({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
-/** What all kinds of completions share: slowness first, then an error status if one is set. */
-async function waitedOrRefused(state: ProviderState, request: Request): Promise<Response | undefined> {
+/** Applies the behaviours `slow`, `hang` and `status`. Returns the error response for `status`, otherwise undefined. */
+async function delayOrReject(state: ProviderState, request: Request): Promise<Response | undefined> {
   const { behaviour } = state;
   if (behaviour.kind === 'slow') await state.wait(behaviour.ms, request.signal);
   if (behaviour.kind === 'hang') await state.wait(Number.POSITIVE_INFINITY, request.signal);
@@ -80,10 +80,10 @@ async function waitedOrRefused(state: ProviderState, request: Request): Promise<
 }
 
 function usageOf({ behaviour }: ProviderState): Said['usage'] {
-  return behaviour.kind === 'usage' ? { prompt: 1, completion: behaviour.totalTokens - 1 } : USUAL_USAGE;
+  return behaviour.kind === 'usage' ? { prompt: 1, completion: behaviour.totalTokens - 1 } : DEFAULT_USAGE;
 }
 
-function broken(stream: boolean, protocol: Protocol): Response {
+function malformedResponse(stream: boolean, protocol: Protocol): Response {
   const [head, tail] = stream && protocol.streamType === 'text/event-stream' ? ['data: ', '\n\n'] : ['', ''];
   return new HttpResponse(`${head}{"id": "half an answer", "choices": [{"ind${tail}`, {
     headers: { 'content-type': stream ? protocol.streamType : 'application/json' },

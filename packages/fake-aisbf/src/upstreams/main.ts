@@ -1,5 +1,5 @@
 /**
- * The process of the providers. Arguments: the file to write the ports to, then the names of the providers.
+ * This program runs the fake providers of a lab. Its arguments are the file to write the ports to, then the names of the providers.
  */
 import { once } from 'node:events';
 import { renameSync, writeFileSync } from 'node:fs';
@@ -31,6 +31,6 @@ const ports: Ports = {
   control: portOf(control.address()),
   providers: Object.fromEntries([...providers].map(([name, { server }]) => [name, server.port])),
 };
-// Renamed, so that nobody reads half of it.
+// The rename is atomic, so a reader never sees a partial file.
 writeFileSync(`${portsFile}.new`, JSON.stringify(ports));
 renameSync(`${portsFile}.new`, portsFile);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 const toolSchema = z.looseObject({ function: z.looseObject({ name: z.string() }) });
 const toolChoiceSchema = z.union([z.enum(['auto', 'none', 'required']), toolSchema]).catch('auto');
 
-/** What of a completion request matters here, in Ollama's and in OpenAI's form alike. */
+/** The fields that fake providers read from a completion request, in either the Ollama or the OpenAI format. */
 const completionSchema = z.looseObject({
   model: z.string().catch(''),
   stream: z.boolean().catch(false),
@@ -31,7 +31,7 @@ function textOfContent(content: unknown): string {
   return parts.success ? parts.data.map(({ text }) => text).join('\n') : JSON.stringify(content ?? '');
 }
 
-/** Reads a request's body; what it lacks is empty, since released nodes send what they like. */
+/** Parses a completion request leniently. Missing or invalid fields are empty, because released nodes may send anything. */
 export function readCompletion(body: unknown): Completion {
   const { model, stream, prompt, messages, tools, tool_choice } = completionSchema.catch(() => completionSchema.parse({})).parse(body);
   return {
@@ -48,13 +48,13 @@ const LIST = /<aisbf_autoselect_list>(.*?)<\/aisbf_autoselect_list>/gs;
 const MODEL_ID = /<model_id>(.*?)<\/model_id>/s;
 
 /**
- * The first model of the list that a node gives when it asks to choose one; undefined where it asks something else.
- * The last list counts: the instructions before it hold one as an example.
+ * Returns the first model offered in an autoselect's selection prompt, or undefined for any other prompt.
+ * It reads the last list, because the instructions before it contain an example list.
  */
 export function firstChoice(text: string): string | undefined {
   const list = [...text.matchAll(LIST)].at(-1)?.[1];
   return list === undefined ? undefined : MODEL_ID.exec(list)?.[1]?.trim();
 }
 
-/** A model that is asked to repeat a word does so: the last of a prompt that says "repeat after me". */
+/** Returns the last word of a prompt that contains "repeat after me". A fake provider replies with that word. */
 export const toldToSay = (text: string): string | undefined => /\brepeat after me\b[\s\S]*?(\S+)\s*$/.exec(text)?.[1];

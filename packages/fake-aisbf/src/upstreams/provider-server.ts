@@ -7,7 +7,7 @@ import { responder } from './handlers.js';
 import { readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 
-/** One provider on a port that it keeps also while it refuses. */
+/** The HTTP server of one fake provider. Its port stays reserved while it refuses connections. */
 export interface ProviderServer {
   readonly port: number;
   open(): Promise<void>;
@@ -43,7 +43,7 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
   return server;
 }
 
-/** Answers as the provider of that state. */
+/** Returns a Node.js request listener that records each request and responds as the provider. */
 export function providerListener(state: ProviderState): RequestListener {
   const respond = responder(state);
   const response = async (request: Request): Promise<Response> => {
@@ -56,7 +56,7 @@ export function providerListener(state: ProviderState): RequestListener {
     state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
     return respond(request);
   };
-  // Its own Request and Response must not become everybody's: msw compares with the real ones.
+  // The adapter must not replace the global Request and Response, because msw compares with the native classes.
   const listener = getRequestListener(response, { overrideGlobalObjects: false });
   return (request, response) => void listener(request, response);
 }

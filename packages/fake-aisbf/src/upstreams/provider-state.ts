@@ -3,14 +3,14 @@ import type { Behaviour, Dialect, UpstreamRequest } from './behaviour.js';
 import type { ScriptRule } from './script.js';
 
 const MAX_REQUESTS_KEPT = 1_000;
-const FOR_EVER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** One provider: how it answers, and what it was asked. */
+/** The state of one fake provider: how it responds, and the requests that it has received. */
 export class ProviderState {
   readonly name: string;
-  /** What it answers when asked to choose a model; null: the first model of the list in the prompt. */
+  /** The model that it chooses for an autoselect. If null, it chooses the first model offered in the prompt. */
   select: string | null = null;
-  /** Left out: plain. */
+  /** The default is `plain`. */
   dialect?: Dialect;
   script?: readonly ScriptRule[];
   #behaviour: Behaviour = { kind: 'answer' };
@@ -34,7 +34,7 @@ export class ProviderState {
     return this.#requests;
   }
 
-  /** Those who wait under the old behaviour are answered at once. */
+  /** Sets the behaviour. Requests that the old behaviour delayed get their response immediately. */
   behave(behaviour: Behaviour): void {
     this.#behaviour = behaviour;
     this.#changed.abort();
@@ -52,8 +52,8 @@ export class ProviderState {
     if (this.#requests.length > MAX_REQUESTS_KEPT) this.#requests.shift();
   }
 
-  /** Waits so long, or until the behaviour changes or the client gives up. */
+  /** Waits for `ms`, or until the behaviour changes or the client disconnects. */
   async wait(ms: number, client: AbortSignal): Promise<void> {
-    await sleep(Math.min(ms, FOR_EVER_MS), undefined, { signal: AbortSignal.any([this.#changed.signal, client]) }).catch(() => undefined);
+    await sleep(Math.min(ms, MAX_TIMER_MS), undefined, { signal: AbortSignal.any([this.#changed.signal, client]) }).catch(() => undefined);
   }
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** What one completion says, before it is put into a protocol. */
+/** The content of a completion, independent of the protocol. */
 export interface Said {
   readonly provider: string;
   readonly number: number;
@@ -9,14 +9,14 @@ export interface Said {
   readonly usage: { readonly prompt: number; readonly completion: number };
 }
 
-/** How a provider speaks: the whole answer, or the lines of a stream. */
+/** Formats a completion in a provider's protocol, as one JSON body or as the lines of a stream. */
 export interface Protocol {
   readonly streamType: string;
-  whole(said: Said): Readonly<Record<string, unknown>>;
-  stream(said: Said): readonly string[];
+  whole(content: Said): Readonly<Record<string, unknown>>;
+  stream(content: Said): readonly string[];
 }
 
-/** So far apart that a stream held until it is complete can be told from one passed on. */
+/** The delay is long enough to distinguish a buffered stream from one that is forwarded chunk by chunk. */
 const BETWEEN_CHUNKS_MS = 50;
 
 export const sse = (data: unknown) => `data: ${typeof data === 'string' ? data : JSON.stringify(data)}\n\n`;
@@ -24,17 +24,17 @@ const line = (data: unknown) => `${JSON.stringify(data)}\n`;
 const words = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
 const seconds = () => Math.floor(Date.now() / 1000);
 
-/** Where a provider differs from the plainest form of OpenAI's protocol. */
+/** The ways in which a provider's responses differ from plain OpenAI responses. */
 export interface OpenaiForm {
   readonly finish?: string;
-  /** Of the completion and of each chunk. */
+  /** Extra fields for the completion and for each chunk. */
   readonly fields?: object;
   message?(text: string): object;
   /** Default: a message for each word. */
   deltas?(text: string): readonly object[];
   usage?(usual: ReturnType<typeof openaiUsage>): object | undefined;
   readonly usageInOwnChunk?: true;
-  /** What is sent, one after the other. */
+  /** Changes or regroups the events into the pieces that are written to the connection. */
   pieces?(events: readonly string[]): readonly string[];
 }
 
@@ -49,17 +49,17 @@ export function openaiIn(form: OpenaiForm): Protocol {
   });
   return {
     streamType: 'text/event-stream',
-    whole: (said) => ({
-      ...head(said, 'chat.completion'),
-      choices: [{ index: 0, message: { role: 'assistant', ...message(said.text) }, finish_reason: finish }],
-      usage: usage(openaiUsage(said.usage)),
+    whole: (completion) => ({
+      ...head(completion, 'chat.completion'),
+      choices: [{ index: 0, message: { role: 'assistant', ...message(completion.text) }, finish_reason: finish }],
+      usage: usage(openaiUsage(completion.usage)),
     }),
-    stream(said) {
+    stream(completion) {
       const chunk = (delta: object, reason: string | null, more: object = {}) =>
-        sse({ ...head(said, 'chat.completion.chunk'), choices: [{ index: 0, delta, finish_reason: reason }], ...more });
-      const deltas = form.deltas?.(said.text) ?? words(said.text).map(message);
+        sse({ ...head(completion, 'chat.completion.chunk'), choices: [{ index: 0, delta, finish_reason: reason }], ...more });
+      const deltas = form.deltas?.(completion.text) ?? words(completion.text).map(message);
       const parts = deltas.map((delta, index) => chunk(index === 0 ? { role: 'assistant', ...delta } : delta, null));
-      const used = { usage: usage(openaiUsage(said.usage)) };
+      const used = { usage: usage(openaiUsage(completion.usage)) };
       const ending = form.usageInOwnChunk ? [chunk({}, finish), chunk({}, null, { choices: [], ...used })] : [chunk({}, finish, used)];
       return pieces([...parts, ...ending, sse('[DONE]')]);
     },
@@ -85,7 +85,7 @@ function openaiUsage({ prompt, completion }: Said['usage']) {
   return { prompt_tokens: prompt, completion_tokens: completion, total_tokens: prompt + completion };
 }
 
-/** A body that comes in pieces; with `cut` the connection breaks after two of them. */
+/** Returns a body that is sent piece by piece. With `cut`, the connection breaks after 2 pieces. */
 export function inPieces(pieces: readonly string[], cut: boolean): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
   const queue = [...pieces.slice(0, cut ? 2 : undefined)];

@@ -83,7 +83,7 @@ describe.each(['plain', 'streamed'])('a %s chat', (form) => {
   });
 });
 
-test("a script applies in Ollama's protocol, but not to an autoselect's question", async () => {
+test("a script applies in Ollama's protocol, but not to an autoselect's selection prompt", async () => {
   const generate = async (prompt: string) => (await post([{ text: 'Scripted.' }], '/api/generate', { prompt })).json();
   expect(await generate('Hello')).toMatchObject({ response: 'Scripted.' });
   expect(await generate('<aisbf_autoselect_list><model_id>quick</model_id></aisbf_autoselect_list>')).toMatchObject({

@@ -26,7 +26,7 @@ const ruleSchema = z
     error: `a rule needs exactly one of ${ANSWERS.join(', ')}`,
   });
 
-/** What providers answer. The first rule that fits a request decides; a request that no rule fits gets the default answer. */
+/** A script sets what fake providers return. The first matching rule decides; without one, the request gets the default response. */
 export const scriptSchema = z.array(ruleSchema);
 export type ScriptRule = z.infer<typeof ruleSchema>;
 
@@ -43,7 +43,7 @@ export function matchingRules(script: readonly ScriptRule[], { provider, model, 
   );
 }
 
-/** @throws where a rule is malformed or names a provider that is not among `providers`. */
+/** Validates a script. @throws if a rule is malformed or names a provider that is not in `providers` */
 export function parseScript(script: unknown, providers: readonly string[]): readonly ScriptRule[] {
   const parsed = scriptSchema.safeParse(script);
   if (!parsed.success) {

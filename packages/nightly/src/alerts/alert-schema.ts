@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What the webhook of `notify:` gets, as one JSON document. */
+/** The JSON document that is posted to the webhook configured under `notify:`. */
 export const alertSchema = z.object({
   version: z.literal(1),
   kind: z
@@ -18,8 +18,8 @@ export const alertSchema = z.object({
   next: z.string().optional().describe('The next command. Absent if it is resolved.'),
 });
 
-/** One message to people or to their tools. */
+/** One notification about a finding. */
 export type Alert = Readonly<Omit<z.infer<typeof alertSchema>, 'version'>>;
 
-/** Why someone is told of a finding. */
+/** The reason why an alert is sent. */
 export type AlertKind = Alert['kind'];

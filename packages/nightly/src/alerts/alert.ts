@@ -1,7 +1,7 @@
 import { plural, runnable } from 'aisbf-check/commands';
 import type { Alert, AlertKind } from './alert-schema.js';
 
-const HEADS: Readonly<Record<AlertKind, string>> = {
+const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
   new: 'New',
   worse: 'More severe',
   spreading: 'Spreading',
@@ -9,10 +9,10 @@ const HEADS: Readonly<Record<AlertKind, string>> = {
   resolved: 'Resolved',
 };
 
-/** `New in shop: n3 does not use the shared database`. */
-export const titleOf = ({ kind, cluster, title }: Alert): string => `${HEADS[kind]} in ${cluster}: ${title}`;
+/** Returns an alert's title, such as `New in shop: n3 does not use the shared database`. */
+export const titleOf = ({ kind, cluster, title }: Alert): string => `${TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
 
-/** The lines below the title. */
+/** Returns the lines below an alert's title. */
 export function detailsOf({ severity, since, runs, clusters = [], changed = [], firstCheck, next }: Alert): readonly string[] {
   return [
     `${severity}, since ${since.slice(0, 16).replace('T', ' ')} UTC, in ${plural(runs, 'run')}`,

@@ -17,7 +17,7 @@ const alert: Alert = {
   runs: 1,
 };
 
-it('an address that is none is named, not shown, and the message is due again', async () => {
+it('reports an invalid address without revealing it, and keeps the message due', async () => {
   using store = new HistoryStore(':memory:');
   const address = new Secret('SLACK_WEBHOOK', 'no-address-3f2a7c91');
   const outbox = openOutbox(store, { series: 'shop', channel: 'slack', at: '2026-12-21' }, () => [alert]);

@@ -3,18 +3,18 @@ import { causeAndAdvice, type Redactor, type SendContext, ServiceError, type Tim
 import type { Channel } from './channels/channel.js';
 import type { Outbox } from './outbox.js';
 
-/** What came of the alerts of one run. */
+/** The result of sending a run's alerts through one channel. */
 export interface Delivery {
   readonly sent: number;
-  /** One sentence for each cause. */
+  /** One message for each distinct cause of failure. */
   readonly failures: readonly string[];
 }
 
-/** The service is unreachable, rejects our login or rate-limits us: other messages would fare no better. */
-const concernsAll = (error: unknown): error is ServiceError =>
+/** Returns whether further messages would fail too: the service is unreachable, rejects our login or rate-limits us. */
+const isOutage = (error: unknown): error is ServiceError =>
   error instanceof ServiceError && (error.failure.status === undefined || error.failure.retryAfterMs !== undefined);
 
-/** Sends what is due through a channel, one message after the other, until the time limit. */
+/** Sends the alerts of an outbox through a channel, one at a time and with retries, until the time limit. */
 export async function deliver(
   outbox: Outbox,
   channel: Channel,
@@ -31,8 +31,8 @@ export async function deliver(
       if (outage !== undefined) throw outage;
       await withRetries(() => channel.send(alert, context, outbox.previous(alert)), limit);
     } catch (error) {
-      if (concernsAll(error)) outage = error;
-      // A library may quote the address, which lets anyone write there.
+      if (isOutage(error)) outage = error;
+      // A library's error may quote the webhook URL, which is a secret.
       const cause = redactor.text(causeAndAdvice(error, `check notify.${channel.name}`));
       titlesByCause.set(cause, [...(titlesByCause.get(cause) ?? []), alert.title]);
       outbox.failed(alert);
@@ -42,8 +42,8 @@ export async function deliver(
     sent += 1;
   }
   const failures = [...titlesByCause].map(([cause, titles]) => {
-    const what = titles.length === 1 ? `"${titles[0]}"` : plural(titles.length, 'message');
-    return `Failed to send ${what} to ${channel.name}: ${cause}; the next run tries again.`;
+    const subject = titles.length === 1 ? `"${titles[0]}"` : plural(titles.length, 'message');
+    return `Failed to send ${subject} to ${channel.name}: ${cause}; the next run tries again.`;
   });
   return { sent, failures: [...failures, ...warnings] };
 }

@@ -21,23 +21,23 @@ const sent = (kind: SentAlert['kind'], day = 1): readonly SentAlert[] => [{ fing
 const due = (episodes: readonly Episode[], told: readonly SentAlert[], day = 2) =>
   dueAlerts('shop', episodes, told, { now: new Date(at(day)), remindAfterHours: 72, findings: new Map() }).map(({ kind }) => kind);
 
-describe('who was told', () => {
-  it('hears of a finding once', () => {
+describe('a channel', () => {
+  it('gets one alert for a finding', () => {
     expect([due([episode], []), due([episode], sent('new'))]).toEqual([['new'], []]);
   });
 
-  it('hears again when it is more severe, and after some days', () => {
+  it('gets another alert when the finding is more severe, and a reminder after some days', () => {
     expect(due([{ ...episode, severity: 'critical' }], sent('new'))).toEqual(['worse']);
     expect([due([episode], sent('new'), 3), due([episode], sent('new'), 4)]).toEqual([[], ['reminder']]);
   });
 
-  it('hears once that it is resolved, and of its return as of a new one', () => {
+  it('gets one alert when the finding is resolved, and a new one when it returns', () => {
     const resolved = { ...episode, until: at(2) };
     expect([due([resolved], sent('new')), due([resolved], sent('resolved'))]).toEqual([['resolved'], []]);
     expect(due([{ ...episode, from: at(3), before: 1 }, resolved], sent('resolved'))).toEqual(['new']);
   });
 
-  it('hears nothing of what is waived, or was gone before anyone was told', () => {
+  it('gets no alert for a finding that is waived, or was resolved before any alert', () => {
     expect([due([{ ...episode, isWaived: true }], []), due([{ ...episode, until: at(2) }], [])]).toEqual([[], []]);
   });
 });

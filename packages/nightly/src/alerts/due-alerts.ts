@@ -4,21 +4,21 @@ import type { Episode } from '../history/episodes.js';
 import type { Alert, AlertKind } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-/** What is told of: a finding of a cluster, or a cause of a fleet. */
+/** The period during which a cluster has a finding, or a fleet has a cause. Alerts report its start, changes and end. */
 export interface ToldEpisode extends Episode {
-  /** Of a fleet: when each cluster began to have it, ISO 8601. */
+  /** For a fleet: the time at which each cluster was first affected, in ISO 8601. */
   readonly starts?: readonly string[];
 }
 
 const HOUR_MS = 3_600_000;
 
-/** At least as many clusters have joined as there were: a cause that goes through a whole fleet sends few messages. */
+/** Returns whether the number of affected clusters has doubled since then. A cause that spreads through a fleet thus sends few messages. */
 function isSpreading(starts: readonly string[], since: string): boolean {
   const joined = starts.filter((start) => start > since).length;
   return joined > 0 && joined >= starts.length - joined;
 }
 
-function kindFor(
+function dueAlertKind(
   { until, severity, isWaived, starts = [] }: ToldEpisode,
   last: SentAlert | undefined,
   now: Date,
@@ -34,11 +34,11 @@ function kindFor(
 }
 
 /**
- * What is to be said now: once for each finding and change, and never of what is tolerated.
+ * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved or due for a reminder. Waived findings send none.
  *
- * @param episodes the latest of each finding first
- * @param sent what one channel was told already; what could not be delivered is not in it, so it is due again
- * @param findings of the latest run
+ * @param episodes sorted so that the latest episode of each finding comes first
+ * @param sent the alerts that this channel has accepted; a failed one is not included, so it is due again
+ * @param findings the findings of the latest run, by fingerprint
  */
 export function dueAlerts(
   cluster: string,
@@ -54,11 +54,11 @@ export function dueAlerts(
     readonly findings: ReadonlyMap<string, Pick<Finding, 'firstCheck' | 'next' | 'changes'>>;
   },
 ): readonly Alert[] {
-  const latest = episodes.filter(({ fingerprint }, at) => episodes.findIndex((one) => one.fingerprint === fingerprint) === at);
+  const latest = episodes.filter(({ fingerprint }, index) => episodes.findIndex((one) => one.fingerprint === fingerprint) === index);
   return latest.flatMap((episode): readonly Alert[] => {
     const { fingerprint, title, severity, from: since, runs } = episode;
     const last = sent.find((one) => one.fingerprint === fingerprint);
-    const kind = kindFor(episode, last, now, remindAfterHours);
+    const kind = dueAlertKind(episode, last, now, remindAfterHours);
     if (kind === undefined) return [];
     const finding = kind === 'resolved' ? undefined : findings.get(fingerprint);
     const advice = finding === undefined ? {} : { firstCheck: finding.firstCheck, next: finding.next };

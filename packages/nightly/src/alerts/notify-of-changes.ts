@@ -16,19 +16,19 @@ export interface LatestRun {
   readonly failOn: 'error' | 'warning';
 }
 
-/** Finding that an expired waiver was for, by the fingerprint of `waiver-expired`; undefined of any other. */
-const waivedIn = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
+/** Returns the id of the finding whose waiver expired, given the fingerprint of a `waiver-expired` finding. Otherwise undefined. */
+const expiredWaiverTarget = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
-/** Sends what changed through each channel of `notify:`. An expired waiver and the finding that it tolerated are one cause, and one message. */
+/** Sends alerts for what changed through each channel under `notify:`. An expired waiver and the finding that it covered send one message. */
 export async function notifyOfChanges({ cluster, subject, found, failOn }: LatestRun, store: HistoryStore, io: Io): Promise<void> {
   const { notify } = cluster;
   if (notify === undefined) return;
-  // What a narrowed run finds is told apart from what the whole cluster has.
+  // A filtered run (such as `--node`) has its own series, so its alerts are separate from those of the whole cluster.
   const { id: name } = store.seriesOf(subject);
   const findings = new Map(found.map((finding) => [fingerprintOf(finding), finding]));
-  const standing = new Set(found.flatMap(({ id, waived }) => (waived === null ? [id] : [])));
+  const unwaivedIds = new Set(found.flatMap(({ id, waived }) => (waived === null ? [id] : [])));
   const episodes = episodesOf(store.runs(name, '')).filter(
-    ({ severity, fingerprint }) => (severity !== 'warning' || failOn === 'warning') && !standing.has(waivedIn(fingerprint) ?? ''),
+    ({ severity, fingerprint }) => (severity !== 'warning' || failOn === 'warning') && !unwaivedIds.has(expiredWaiverTarget(fingerprint) ?? ''),
   );
   const { remindAfterHours } = notify;
   const dueFor: DueFor = (sent) => dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings });

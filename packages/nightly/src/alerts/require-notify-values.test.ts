@@ -5,7 +5,7 @@ import { loadCluster } from 'aisbf-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { requireNotifyValues } from './require-notify-values.js';
 
-test('what is missing under notify stops only a command that notifies', async () => {
+test('a missing value under notify fails only commands that notify', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-notify-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, 'cluster.yaml');

@@ -1,7 +1,10 @@
 import { type Cluster, ClusterFileError } from 'aisbf-check';
 import { notifySecrets } from 'aisbf-check/runs';
 
-/** Only a command that notifies needs the variables and files under `notify`. It says so before any probe. @throws {ClusterFileError} */
+/**
+ * Verifies that the environment variables and files named under `notify:` exist. Only commands that notify need them, and call this before probing.
+ * @throws {ClusterFileError}
+ */
 export function requireNotifyValues(notify: Cluster['notify'], file = ''): void {
   if (notify === undefined) return;
   const secrets = notifySecrets(notify).flatMap((secret) => (secret.reveal() === '' ? [secret.name] : []));

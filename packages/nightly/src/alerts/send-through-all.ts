@@ -8,14 +8,14 @@ import { type DueFor, openOutbox } from './outbox.js';
 
 export type { DueFor };
 
-/** Who is told, and on behalf of which cluster or fleet. */
+/** The notification settings of the cluster or fleet `name`. */
 export interface Notified {
   readonly name: string;
   readonly notify: NonNullable<Cluster['notify']>;
   readonly redactor: Redactor;
 }
 
-/** Sends what is due through all channels of `notify:` side by side, within one time limit. Failures go to stderr. */
+/** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
 export async function sendThroughAll(
   { name, notify, redactor }: Notified,
   dueFor: DueFor,
@@ -30,7 +30,7 @@ export async function sendThroughAll(
     for (const failure of failures) io.stderr.write(terminalText(`${failure}\n`));
     if (sent > 0) io.stderr.write(`${plural(sent, 'message')} sent to ${channel.name}\n`);
   });
-  // The caller closes the store, so every channel ends before an error is passed on.
+  // The caller closes the store, so all channels must finish before an error is thrown.
   await Promise.allSettled(deliveries);
   await Promise.all(deliveries);
 }

@@ -1,7 +1,7 @@
 import type { Finding } from 'aisbf-check';
 import type { AlertKind } from './alert-schema.js';
 
-/** The last message about a finding. */
+/** The last alert that was sent about a finding. */
 export interface SentAlert {
   readonly fingerprint: string;
   readonly kind: AlertKind;

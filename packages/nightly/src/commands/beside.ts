@@ -1,11 +1,11 @@
 import { type Io, messageOf } from 'aisbf-check/commands';
 
-/** Does something beside a run: what goes wrong with it is said, and changes no exit code. */
-export async function beside<T>(io: Io, work: () => Promise<T>, otherwise: T): Promise<T> {
+/** Runs optional work, such as notifying or uploading. A failure is logged and does not change the exit code. */
+export async function beside<T>(io: Io, work: () => Promise<T>, fallback: T): Promise<T> {
   try {
     return await work();
   } catch (error) {
     io.stderr.write(`${messageOf(error)}\n`);
-    return otherwise;
+    return fallback;
   }
 }

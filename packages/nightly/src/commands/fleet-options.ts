@@ -1,10 +1,10 @@
 import type { Allowance } from 'aisbf-check';
 import type { UploadOptions } from './upload-option.js';
 
-/** What a fleet is written as beside its table. */
+/** The report formats that `fleet` can write in addition to its table. */
 export const FORMATS = ['html', 'json'] as const;
 
-/** A file to write beside the table. */
+/** A report file to write. */
 export interface FleetReport {
   readonly format: (typeof FORMATS)[number];
   readonly file: string;
@@ -18,9 +18,9 @@ export interface FleetOptions extends UploadOptions {
   readonly skip?: readonly string[];
   readonly proxy?: string;
   readonly failOn: 'error' | 'warning';
-  /** Of each cluster, in milliseconds. */
+  /** The time limit for each cluster, in milliseconds. */
   readonly timeout?: number;
-  /** A folder with run records, here or in S3. */
+  /** A local folder or S3 location with run records, which are evaluated instead of probing. */
   readonly from?: string;
   readonly json?: true;
   readonly report?: readonly FleetReport[];

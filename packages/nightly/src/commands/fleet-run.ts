@@ -20,17 +20,17 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { beside } from './beside.js';
 import type { FleetOptions } from './fleet-options.js';
 
-const WIDTH = 100;
-/** Where `recordPath` puts records, and `nightly` the history. */
-const FOLDER = 'reports';
+const DEFAULT_COLUMNS = 100;
+/** `recordPath` puts run records in this folder, and `nightly` keeps the history there. */
+const REPORTS_FOLDER = 'reports';
 
-/** Adds the runs to the history beside their records, tells those under `notify` of what changed, and sends the records where they are wanted. */
-async function remember(run: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
-  const folder = resolve(io.cwd, FOLDER);
+/** Adds the runs to the history, sends alerts for what changed, and uploads the records if requested. */
+async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
+  const folder = resolve(io.cwd, REPORTS_FOLDER);
   using store = new HistoryStore(join(folder, 'history.sqlite'));
-  const runs = run.outcomes.flatMap(({ run: one }) => {
-    const record = one?.document.record ?? null;
-    return one === undefined || record === null ? [] : [{ file: basename(record), summary: one.summary }];
+  const runs = run.outcomes.flatMap(({ run: clusterRun }) => {
+    const record = clusterRun?.document.record ?? null;
+    return clusterRun === undefined || record === null ? [] : [{ file: basename(record), summary: clusterRun.summary }];
   });
   await learnAddresses(store, folder);
   store.add(runs);
@@ -39,15 +39,15 @@ async function remember(run: FleetRun, { failOn, upload }: FleetOptions, bucket:
     await uploadRecords({ folder, files: runs.map(({ file }) => file), place: upload }, bucket, store, io);
 }
 
-/** Where records from a bucket are kept, so that `judge` and `reproduce` can read them. */
-const COPIES = join(FOLDER, 'from-s3');
+/** Records from a bucket are downloaded here, so that `judge` and `reproduce` can read them. */
+const DOWNLOADS_FOLDER = join(REPORTS_FOLDER, 'from-s3');
 
-/** The folder of `--from`, after what lies in a bucket was copied here. */
+/** Returns the local folder for `--from`. For an S3 location, it first downloads the latest records. */
 async function folderOf(from: string, io: Io): Promise<string> {
-  const place = s3PlaceIn(from);
-  if (place === undefined) return from;
-  using bucket = await openBucket(place, 'fleet --from', io.env);
-  const folder = join(COPIES, place.bucket, place.prefix);
+  const location = s3PlaceIn(from);
+  if (location === undefined) return from;
+  using bucket = await openBucket(location, 'fleet --from', io.env);
+  const folder = join(DOWNLOADS_FOLDER, location.bucket, location.prefix);
   try {
     await downloadLatest(bucket, resolve(io.cwd, folder));
   } catch (cause) {
@@ -65,30 +65,30 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
       'Failed to find the clusters: no fleet file is named. Please name one, or a folder with run records (--from FOLDER).',
     );
   using interrupt = onInterrupt(io.stderr);
-  // Awaited here: signals are listened to until it ends.
+  // Without `await`, the signal handlers would be disposed of before the run ends.
   return await runFleet(fleet.members, options, interrupt, io);
 }
 
-/** Runs every cluster of a fleet file, or judges their last records, and prints one table. Ends with the exit code of the worst. */
+/** Runs every cluster of a fleet file, or evaluates their latest records, and prints one table. Exits with the code of the worst cluster. */
 export async function fleet(file: string | undefined, options: FleetOptions, io: Io): Promise<void> {
   const reports = (options.report ?? []).map(({ format, file: path }) => ({ format, path: resolve(io.cwd, path) }));
   for (const { format, path } of reports) checkWritable('report', `--report ${format}=FILE`, path);
-  // Before any probe: a package may be missing.
+  // The bucket is opened before any probe, because the AWS SDK may not be installed.
   using bucket = options.upload === undefined ? undefined : await openBucket(options.upload, 'fleet --upload', io.env);
-  // A mistake in it is one for all clusters.
+  // An invalid --proxy would fail every cluster, so it is validated once here.
   if (options.proxy !== undefined && options.proxy !== NO_PROXY_AT_ALL) saidProxy(options.proxy, io.env);
-  const known = file === undefined ? undefined : await loadFleet(file, io);
-  if (options.from === undefined) requireNotifyValues(known?.notify, file);
-  const outcomes = await outcomesOf(known, options, io);
-  const document = fleetDocument(known?.name ?? 'fleet', outcomes);
-  if (known !== undefined && options.from === undefined)
-    await beside(io, () => remember({ fleet: known, outcomes, document }, options, bucket, io), undefined);
+  const loadedFleet = file === undefined ? undefined : await loadFleet(file, io);
+  if (options.from === undefined) requireNotifyValues(loadedFleet?.notify, file);
+  const outcomes = await outcomesOf(loadedFleet, options, io);
+  const document = fleetDocument(loadedFleet?.name ?? 'fleet', outcomes);
+  if (loadedFleet !== undefined && options.from === undefined)
+    await beside(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;
   for (const { format, path } of reports) {
     await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));
     io.stderr.write(`${format} report ${shortPath(path, io.cwd)}\n`);
   }
-  const text = options.json ? json : fleetText(document, styleOf(takesColor(io.stdout, io.env)), io.stdout.columns ?? WIDTH);
+  const text = options.json ? json : fleetText(document, styleOf(takesColor(io.stdout, io.env)), io.stdout.columns ?? DEFAULT_COLUMNS);
   io.stdout.write(text);
   io.end(document.exitCode);
 }

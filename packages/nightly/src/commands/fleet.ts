@@ -3,10 +3,10 @@ import type { Command } from 'commander';
 import { type FleetOptions, type FleetReport, FORMATS } from './fleet-options.js';
 import { uploadOption } from './upload-option.js';
 
-/** Most of a run is waiting, and judging takes a processor. */
-const JOBS = 4;
+/** A run mostly waits for responses, but its evaluation needs a processor. */
+const DEFAULT_JOBS = 4;
 
-/** `fleet FILE`: many clusters, one table. */
+/** Defines `fleet FILE`, which diagnoses many clusters and prints one table. */
 export function fleetCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
   const toJobs = (text: string): number => {
     const jobs = Number(text);
@@ -25,7 +25,7 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
   return new Command('fleet')
     .description('diagnose many clusters: one table, and each cause once for all clusters that have it')
     .argument('[file]', 'fleet file: the clusters and their labels (default with --from: every cluster that has a record there)')
-    .option('--jobs <n>', 'clusters that run at once', toJobs, JOBS)
+    .option('--jobs <n>', 'clusters that run at once', toJobs, DEFAULT_JOBS)
     .addOption(proxyOption())
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm; where the fleet file does not say otherwise', allowances)
     .option('--check <ids>', 'only these checks', list)

@@ -16,8 +16,8 @@ export interface HistoryOptions {
   readonly json?: true;
 }
 
-/** Judging is loaded where there is a record to judge: it takes longer than to read what is known. @returns how many were added */
-async function addNew(store: HistoryStore, folder: string, io: Io): Promise<number> {
+/** Adds the folder's new records and returns their number. The checks are imported only if needed, because that is slower than reading the history. */
+async function addNewRecords(store: HistoryStore, folder: string, io: Io): Promise<number> {
   if ((await newRecordsIn(folder, store)).length === 0) return 0;
   const [{ addRecords }, { checksHere }] = await Promise.all([import('../history/add-records.js'), import('aisbf-check/runs')]);
   const { added, unreadable } = await addRecords(store, folder, await checksHere(undefined, io));
@@ -27,21 +27,21 @@ async function addNew(store: HistoryStore, folder: string, io: Io): Promise<numb
 
 /** Adds new records of a folder to its history and prints what happened. */
 export async function history(path: string, { clusterName, since, keep, json }: HistoryOptions, io: Io): Promise<void> {
-  const place = resolve(io.cwd, path);
-  if (!existsSync(place))
-    throw new UsageError(`Failed to read ${path}: it is not there. Please name a folder with run records, or a history.`);
-  const isFolder = statSync(place).isDirectory();
-  using store = new HistoryStore(isFolder ? join(place, 'history.sqlite') : place);
-  const added = isFolder ? await addNew(store, place, io) : 0;
+  const absolutePath = resolve(io.cwd, path);
+  if (!existsSync(absolutePath))
+    throw new UsageError(`Failed to read ${path}: it does not exist. Please name a folder with run records, or a history file.`);
+  const isFolder = statSync(absolutePath).isDirectory();
+  using store = new HistoryStore(isFolder ? join(absolutePath, 'history.sqlite') : absolutePath);
+  const added = isFolder ? await addNewRecords(store, absolutePath, io) : 0;
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
   io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);
-  const first = daysBefore(io.now(), since);
-  const all = store.series(first);
-  const id = clusterName ?? (await mainSeries(store, all, io))?.id;
-  const found = id === undefined ? undefined : historyOf(store, id, first);
+  const cutoff = daysBefore(io.now(), since);
+  const allSeries = store.series(cutoff);
+  const id = clusterName ?? (await mainSeries(store, allSeries, io))?.id;
+  const found = id === undefined ? undefined : historyOf(store, id, cutoff);
   if (found === undefined) {
     const whose = clusterName === undefined ? '' : ` of ${clusterName}`;
-    const known = all.length === 0 ? '' : `, or one of its clusters: ${all.map((one) => one.id).join(', ')}`;
+    const known = allSeries.length === 0 ? '' : `, or one of its clusters: ${allSeries.map((one) => one.id).join(', ')}`;
     throw new UsageError(
       `Failed to show a history: ${path} has no run${whose} in the last ${since} days. Please name another folder, or --since${known}.`,
     );

@@ -13,5 +13,5 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   watchCommand(kit),
 ];
 
-/** It needs nothing of a machine. */
+/** This package has no requirements of the machine, so it never reports a problem. */
 export const examine = async (): Promise<readonly Complaint[]> => [];

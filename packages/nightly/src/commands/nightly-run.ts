@@ -18,38 +18,38 @@ import type { NightlyOptions } from './nightly-options.js';
 
 const historyFile = (record: string): string => join(dirname(record), 'history.sqlite');
 
-const PAGE = { format: 'html', option: '--report html=FILE' } as const;
+const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
 
-/** The options of `diagnose`, with a page where none is asked for. */
-function withPage({ report = [], ...options }: RunCommandOptions, target: string): RunCommandOptions {
-  const isAsked = report.some(({ format }) => format === PAGE.format);
-  const reports = isAsked ? report : [...report, PAGE];
-  return { ...options, report: reports.map((one) => (one.format === PAGE.format ? { target, ...one } : one)) };
+/** Adds an HTML report to the options of `diagnose` unless one was requested. `target` is its default path. */
+function withHtmlReport({ report = [], ...options }: RunCommandOptions, target: string): RunCommandOptions {
+  const isRequested = report.some(({ format }) => format === HTML_REPORT.format);
+  const reports = isRequested ? report : [...report, HTML_REPORT];
+  return { ...options, report: reports.map((one) => (one.format === HTML_REPORT.format ? { target, ...one } : one)) };
 }
 
-/** Days that the report shows. */
-const DAYS = 30;
+/** The report shows the history of this many days. */
+const HISTORY_DAYS = 30;
 
-/** A run that has ended, and where it is kept. */
-interface Kept {
+/** A finished run and the path of its record. */
+interface FinishedRun {
   readonly record: string;
   readonly checks: readonly Check[];
   readonly result: RunChecksResult;
 }
 
-/** Adds a run to the history beside its record. @returns the history as a section of the report */
-async function remember({ record, checks, result }: Kept, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
+/** Adds a run to the history next to its record. @returns the history as a section of the HTML report */
+async function addToHistory({ record, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
   using store = new HistoryStore(historyFile(record));
   await addRecords(store, dirname(record), await checksHere(options.cluster, io));
-  const since = daysBefore(io.now(), DAYS);
+  const since = daysBefore(io.now(), HISTORY_DAYS);
   const { id } = store.seriesOf(subjectOfRun(result.view.record, checks));
   const flaky = store.failedCases(id, since).filter(isFlaky);
-  return [await historySection(store.runs(id, since), flaky, DAYS)];
+  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
 }
 
-/** Diagnoses a cluster, and keeps and tells what came of it. Ends with the exit code of `diagnose`. */
+/** Diagnoses a cluster, adds the run to the history, sends alerts and uploads the record. Exits with the code of `diagnose`. */
 export async function nightly({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
-  // Before any probe: a package may be missing.
+  // The bucket is opened before any probe, because the AWS SDK may not be installed.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
   requireNotifyValues(cluster.notify, cluster.file);
@@ -57,15 +57,15 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
   const subject = { name: cluster.name, addresses: addressesOf(cluster), scope };
   const record = options.plan ? undefined : recordPath(options.record, cluster, io);
   const page = record === undefined ? CLUSTER_PAGE : await beside(io, () => pageOfRun(subject, historyFile(record)), CLUSTER_PAGE);
-  const asked = withPage(options, page);
+  const runOptions = withHtmlReport(options, page);
   let found: readonly Finding[] | undefined;
-  await diagnose({ ...asked, ...(record === undefined ? {} : { record }) }, io, async (result) => {
+  await diagnose({ ...runOptions, ...(record === undefined ? {} : { record }) }, io, async (result) => {
     found = result.document.findings;
-    return record === undefined ? [] : beside(io, () => remember({ record, checks, result }, options, io), []);
+    return record === undefined ? [] : beside(io, () => addToHistory({ record, checks, result }, options, io), []);
   });
   if (found === undefined) return;
-  for (const { format, target } of asked.report ?? [])
-    if (format === PAGE.format && target !== undefined && target !== '-')
+  for (const { format, target } of runOptions.report ?? [])
+    if (format === HTML_REPORT.format && target !== undefined && target !== '-')
       io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
   if (record === undefined) return;
   const result = { cluster, subject, found, failOn: options.failOn };

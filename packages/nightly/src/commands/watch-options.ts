@@ -1,6 +1,6 @@
 import type { SelectionOptions } from 'aisbf-check/commands';
 
-/** Options of `watch`: both times in milliseconds. */
+/** Options of `watch`. `every` and `for` are in milliseconds. */
 export interface WatchOptions extends SelectionOptions {
   readonly every: number;
   readonly for?: number;

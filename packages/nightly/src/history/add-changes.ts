@@ -11,15 +11,15 @@ interface AddedRun {
 }
 
 /**
- * Adds what each run found changed. The history has the last state of each series, so it needs no earlier record.
+ * Stores the cluster changes that each run detected. The history holds the last known state of each series, so no earlier record is needed.
  *
- * @param runs in the order of their time
+ * @param runs in chronological order
  */
 export function addChanges(store: HistoryStore, runs: readonly AddedRun[]): void {
-  for (const [series, own] of Object.entries(groupBy(runs, ({ summary }) => store.seriesOf(summary.subject).id))) {
+  for (const [series, seriesRuns] of Object.entries(groupBy(runs, ({ summary }) => store.seriesOf(summary.subject).id))) {
     let known = store.state(series);
     const changes: RunChange[] = [];
-    for (const { state, findings } of own) {
+    for (const { state, findings } of seriesRuns) {
       for (const change of known === undefined ? [] : changesBetween(known, state))
         changes.push({ ...change, findings: findings.filter(({ culprits }) => touchesAny(change, culprits)).map(fingerprintOf) });
       known = updatedState(known, state);

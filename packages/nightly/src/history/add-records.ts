@@ -8,16 +8,16 @@ import { newRecordsIn } from './new-records.js';
 import { summaryOf } from './run-summary.js';
 import type { HistoryStore } from './store.js';
 
-/** A file that is no record, or of another version. */
+/** A file that is not a run record, or has an unsupported version. */
 export interface Unreadable {
   readonly file: string;
   readonly why: string;
 }
 
 /**
- * Judges the records of a folder that have ended and that a history does not have yet, and adds them.
+ * Evaluates the finished run records in a folder that are not in the history yet, and adds them.
  *
- * @returns how many were added, and the files that are none
+ * @returns the number of added runs, and the files that could not be read
  */
 export async function addRecords(
   store: HistoryStore,
@@ -29,7 +29,7 @@ export async function addRecords(
   for (const file of await newRecordsIn(folder, store)) {
     try {
       const record = await readNamedRecord(file, folder);
-      // One without an end was killed, or is still being written; a shard is no run.
+      // A record without an end belongs to a run that was killed or is still going. A shard is only part of a run.
       if (record.ended === undefined || record.started.shard !== undefined) continue;
       const run = assessOnItsDay(record, checks);
       runs.push({ file, summary: summaryOf(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });

@@ -27,7 +27,7 @@ const nightAt = (address: string): RunSummary => ({
   ...{ at: '2026-12-25T02:00:00.000Z', exitCode: 0, isWhole: true, allowed: [], findings: [], results: [] },
 });
 
-/** The beginning of a stored record, as if it were of that cluster. */
+/** The start of a stored record, changed to belong to the given cluster. */
 async function startAt(host: string): Promise<string> {
   const [first = ''] = (await readFile(RECORD, 'utf8')).split('\n');
   return `${first.replaceAll('127.0.0.1', host).replace('"name":"released-nodes"', '"name":"example"')}\n`;
@@ -42,7 +42,7 @@ it('a history of an earlier version has the same series and findings', () => {
   );
 });
 
-it('it goes on with the cluster that its records are of, not with a lab of that name', async () => {
+it('an earlier history continues with the cluster of its records, not with a lab of the same name', async () => {
   await writeFile(join(folder, LAST_RECORD), await startAt('10.0.0.11'));
   using store = open();
   await learnAddresses(store, folder);
@@ -58,7 +58,7 @@ it('it goes on with the cluster that its records are of, not with a lab of that 
   );
 });
 
-it('without its records it goes on with the next run of that name', () => {
+it('an earlier history without records continues with the next run of the same name', () => {
   using store = open();
   store.add([{ file: 'night.ndjson', summary: nightAt('10.0.0.11:17761') }]);
   expect(store.series().map(({ id, runs }) => [id, runs])).toEqual([['example', 4]]);

@@ -2,66 +2,73 @@ import { orderBy } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
 
-/** A finding from the run that first had it to the one that had it no more. */
+/** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
 export interface Episode {
   readonly fingerprint: string;
   readonly title: string;
   readonly severity: RunFinding['severity'];
-  /** Start of the first run with it, ISO 8601. */
+  /** The start of the first run with the finding, in ISO 8601. */
   readonly from: string;
-  /** Start of the last run with it. */
+  /** The start of the last run with the finding. */
   readonly seen: string;
-  /** Start of the first whole run without it; null: it is ongoing. */
+  /** The start of the first complete run without the finding, or null if it is ongoing. */
   readonly until: string | null;
-  /** Runs with it. */
+  /** The number of runs with the finding. */
   readonly runs: number;
-  /** How often it had come and gone before. */
+  /** The number of earlier episodes of the same finding. */
   readonly before: number;
   readonly isWaived: boolean;
 }
 
-/** What is needed of a run to follow its findings. */
+/** The fields of a run that are needed to track its findings. */
 export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes'>;
 
 type Permissions = DatedRun['allowed'];
 
-/** Whether a run was permitted all that another was: what it does not find is not there. */
-const seesAsMuch = (allowed: Permissions, before: Permissions): boolean =>
+/** Returns whether a run had all the permissions of an earlier one, and so could have detected the same findings. */
+const coversPermissions = (allowed: Permissions, before: Permissions): boolean =>
   allowed === undefined || (before ?? []).every((effect) => allowed.includes(effect));
 
-const opened = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): Episode => ({
-  ...{ fingerprint, title, severity, isWaived, before },
-  ...{ from: at, seen: at, until: null, runs: 1 },
+const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): Episode => ({
+  fingerprint,
+  title,
+  severity,
+  isWaived,
+  before,
+  from: at,
+  seen: at,
+  until: null,
+  runs: 1,
 });
 
 /**
- * Follows each finding through the runs of one series. A run that was cut off or inconclusive resolves nothing, and neither does one with fewer
- * permissions than the last that had the finding.
+ * Tracks each finding through a cluster's runs. A run that was interrupted or inconclusive resolves nothing, and neither does one with fewer
+ * permissions than the last run that had the finding.
  *
- * @param runs in the order of their time
- * @returns the latest first
+ * @param runs in chronological order
+ * @returns the episodes, latest first
  */
 export function episodesOf(runs: Iterable<DatedRun>): readonly Episode[] {
   const open = new Map<string, Episode>();
   const closed: Episode[] = [];
-  const times = new Map<string, number>();
-  const seenWith = new Map<string, Permissions>();
+  const resolvedCounts = new Map<string, number>();
+  const permissionsAtLastSeen = new Map<string, Permissions>();
   for (const { at, isWhole, allowed, findings } of runs) {
     const found = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings) {
       const { fingerprint, title, severity, isWaived } = finding;
       const known = open.get(fingerprint);
-      const before = times.get(fingerprint) ?? 0;
-      const now =
-        known === undefined ? opened(finding, at, before) : { ...known, title, severity, isWaived, seen: at, runs: known.runs + 1 };
-      open.set(fingerprint, now);
-      seenWith.set(fingerprint, allowed);
+      const before = resolvedCounts.get(fingerprint) ?? 0;
+      const episode =
+        known === undefined ? startEpisode(finding, at, before) : { ...known, title, severity, isWaived, seen: at, runs: known.runs + 1 };
+      open.set(fingerprint, episode);
+      permissionsAtLastSeen.set(fingerprint, allowed);
     }
     if (!isWhole) continue;
     for (const [fingerprint, episode] of open) {
-      if (found.has(fingerprint) || !seesAsMuch(allowed, seenWith.get(fingerprint))) continue;
+      if (found.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
       open.delete(fingerprint);
-      times.set(fingerprint, episode.before + 1);
+      resolvedCounts.set(fingerprint, episode.before + 1);
       closed.push({ ...episode, until: at });
     }
   }

@@ -3,23 +3,23 @@ export interface CaseRecord {
   readonly testCase: string;
   readonly runs: number;
   readonly failures: number;
-  /** Runs whose result was another one than that of the run before. */
+  /** How often its result differed from that of the previous run. */
   readonly changes: number;
-  /** ISO 8601; null: never. */
+  /** In ISO 8601, or null if it never passed. */
   readonly lastPassed: string | null;
   readonly lastFailed: string | null;
 }
 
-/** z of a two-sided interval of 95 %. */
+/** The z-score of a two-sided 95% confidence interval. */
 const Z = 1.96;
 
-/** A share with its interval of 95 %, from 0 to 1: Wilson (1927), which holds for few runs too. */
-export function shareOf(count: number, of: number): { readonly share: number; readonly from: number; readonly to: number } {
-  if (of === 0) return { share: 0, from: 0, to: 1 };
-  const share = count / of;
-  const weight = 1 + Z ** 2 / of;
-  const middle = (share + Z ** 2 / (2 * of)) / weight;
-  const half = (Z * Math.sqrt((share * (1 - share)) / of + Z ** 2 / (4 * of ** 2))) / weight;
+/** Returns a proportion and its 95% confidence interval, from 0 to 1. Wilson's interval (1927) is also valid for few runs. */
+export function shareOf(count: number, total: number): { readonly share: number; readonly from: number; readonly to: number } {
+  if (total === 0) return { share: 0, from: 0, to: 1 };
+  const share = count / total;
+  const weight = 1 + Z ** 2 / total;
+  const middle = (share + Z ** 2 / (2 * total)) / weight;
+  const half = (Z * Math.sqrt((share * (1 - share)) / total + Z ** 2 / (4 * total ** 2))) / weight;
   return { share, from: Math.max(0, middle - half), to: Math.min(1, middle + half) };
 }
 

@@ -8,9 +8,9 @@ import { stateOf } from './history-text.js';
 
 type Markup = ReturnType<typeof html>;
 
-const WIDTH = 360;
-const HEIGHT = 20;
-/** Fewer runs leave room on the left, so that their bars stay narrow. */
+const CHART_WIDTH = 360;
+const CHART_HEIGHT = 20;
+/** With fewer runs than this, the chart has empty space on the left, so that the bars stay narrow. */
 const MIN_SLOTS = 30;
 const MAX_CASES = 10;
 
@@ -20,7 +20,7 @@ const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
 
-/** What a run says about a finding, by the class that colours its bar. */
+/** The legend text for each CSS class of a bar. */
 const MEANINGS = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
 function colourOf({ findings, isWhole }: DatedRun, fingerprint: string): keyof typeof MEANINGS {
@@ -31,32 +31,32 @@ function colourOf({ findings, isWhole }: DatedRun, fingerprint: string): keyof t
 
 const isFound = (colour: keyof typeof MEANINGS): boolean => colour === 'fail' || colour === 'waived';
 
-/** A bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise hide each other. */
+/** Draws a bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise overlap. */
 function barsOf({ fingerprint, title }: Episode, runs: readonly DatedRun[]): Markup {
-  const slot = WIDTH / Math.max(MIN_SLOTS, runs.length);
+  const slot = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
     const colour = colourOf(run, fingerprint);
-    const height = isFound(colour) ? HEIGHT - 2 : 4;
-    const x = WIDTH - (runs.length - index) * slot;
-    return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${HEIGHT - 1 - height}" width="${Math.max(1, 0.8 * slot).toFixed(2)}" height="${height}"><title>${run.at.slice(0, 19).replace('T', ' ')} UTC: ${MEANINGS[colour]}</title></rect>`;
+    const height = isFound(colour) ? CHART_HEIGHT - 2 : 4;
+    const x = CHART_WIDTH - (runs.length - index) * slot;
+    return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${CHART_HEIGHT - 1 - height}" width="${Math.max(1, 0.8 * slot).toFixed(2)}" height="${height}"><title>${run.at.slice(0, 19).replace('T', ' ')} UTC: ${MEANINGS[colour]}</title></rect>`;
   });
   const count = runs.filter((run) => isFound(colourOf(run, fingerprint))).length;
-  return html`<svg class="bars" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
+  return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
 }
 
-/** The longest time that the failure can have been there before a run found it. */
+/** Returns the upper bound of the detection time: the gap between the first run with the finding and the run before it. */
 function detectedIn({ from }: Episode, runs: readonly DatedRun[]): string {
   const before = runs.findLast(({ at }) => at < from);
   return before === undefined ? '' : `within ${timeBetween(before.at, from)}`;
 }
 
-/** What changed about its suspects when the finding began. */
+/** Lists the changes to the finding's suspects that were seen in the run in which it began. */
 function changesAtStart({ from, fingerprint }: Episode, runs: readonly DatedRun[]): readonly Markup[] {
   const changes = runs.find(({ at }) => at === from)?.changes ?? [];
   return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${from.slice(0, 10)}: ${text}</div>`);
 }
 
-/** All changes, newest first: repairs too, and those that broke nothing. */
+/** Renders all cluster changes, newest first, including repairs and harmless ones. */
 function changesTable(runs: readonly DatedRun[]): Markup {
   const all = runs.toReversed().flatMap(({ changes = [] }) => changes);
   if (all.length === 0) return html``;
@@ -91,9 +91,9 @@ function flakyTable(cases: readonly CaseRecord[]): Markup {
 }
 
 /**
- * The last days of a cluster as a section of its report: a row for each finding, with a bar for each run.
+ * Renders a cluster's recent history as a section of the HTML report: a row for each finding, with a bar for each run.
  *
- * @param runs in the order of their time, without those before the first day
+ * @param runs the runs of the last `days` days, in chronological order
  */
 export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseRecord[], days: number): Promise<string> {
   const byFinding = groupBy(sortBy(episodesOf(runs), [rankOf]), ({ fingerprint }) => fingerprint);

@@ -5,16 +5,15 @@ import { type CaseRecord, shareOf } from './flakiness.js';
 import type { History } from './history.js';
 import type { PastSeries } from './store.js';
 
-/** Flaky test cases that are named. */
+// The text lists at most this many flaky test cases, other series and changes. `--json` has all of them.
 const MAX_CASES = 10;
-/** Other series that are named. */
 const MAX_SERIES = 10;
 const MAX_CHANGES = 10;
 
 const day = (at: string): string => at.slice(0, 10);
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
-/** What a finding is now, in one word. */
+/** Returns the state of a finding in one word. @param last the start of the latest run */
 export function stateOf({ until, from, before, isWaived }: Episode, last: string): string {
   if (until !== null) return 'RESOLVED';
   if (isWaived) return 'WAIVED';
@@ -47,18 +46,18 @@ function changeLines(changes: History['changes']): readonly string[] {
   ];
 }
 
-/** The other series, so that whoever looks for a run finds it. */
+/** Lists the other series of the cluster, so that the user can find runs that are not shown here. */
 function otherLines(others: readonly PastSeries[]): readonly string[] {
   if (others.length === 0) return [];
   const hidden = others.length - MAX_SERIES;
   return [
-    'narrowed runs, replays and other clusters of this name have findings of their own (--cluster-name NAME shows them):',
+    'filtered runs, replays and other clusters of this name have separate histories (--cluster-name NAME shows them):',
     ...others.slice(0, MAX_SERIES).map(seriesLine),
     ...(hidden > 0 ? [`  … and ${hidden} more (--json has all)`] : []),
   ];
 }
 
-/** A history for a person: each finding as it was last, what is open first. Ends with a newline. */
+/** Formats a history for the terminal: the latest episode of each finding, open ones first. The text ends with a newline. */
 export function historyText({ cluster, from, to, runs, lastExitCode, episodes, changes, flaky, others }: History): string {
   const latest = uniqBy(episodes, ({ fingerprint }) => fingerprint);
   const open = latest.filter(({ until }) => until === null);

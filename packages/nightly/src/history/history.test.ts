@@ -36,7 +36,7 @@ function summary(day: number, { findings = [], failed = [], isWhole = true, allo
   return { subject: { ...SHOP, ...subject }, at: night(day), exitCode, isWhole, allowed, findings, results };
 }
 
-describe('a history of nights', () => {
+describe('a history of nightly runs', () => {
   let store: HistoryStore;
   beforeEach(() => {
     store = new HistoryStore(':memory:');
@@ -46,7 +46,7 @@ describe('a history of nights', () => {
   const add = (nights: readonly Night[]) => store.add(nights.map((one, at) => ({ file: `${at}.ndjson`, summary: summary(at + 1, one) })));
   const shown = () => historyOf(store, 'shop', night(1));
 
-  it('a finding that came, went and came again is one of two episodes', () => {
+  it('a finding that is resolved and returns has two episodes', () => {
     const lost = [finding('n3 has no database')];
     add([{}, { findings: lost }, { findings: lost }, {}, {}, { findings: lost }]);
     expect(shown()?.episodes).toMatchObject([
@@ -63,7 +63,7 @@ describe('a history of nights', () => {
     expect(shown()?.episodes).toMatchObject([{ until: null, runs: 1 }]);
   });
 
-  it('a run with fewer permissions resolves only what one of its kind had found', () => {
+  it('a run with fewer permissions resolves only findings that those permissions can detect', () => {
     const [spent, read] = [finding('beta is down'), finding('n3 has no database')];
     add([{ findings: [spent], allowed: ['spends'] }, { findings: [read] }, {}]);
     expect(shown()?.episodes).toMatchObject([
@@ -87,7 +87,7 @@ describe('a history of nights', () => {
     expect(historyOf(store, others[0] ?? '', night(1))).toMatchObject({ runs: 1, episodes: [] });
   });
 
-  it('a cluster of which a node comes, moves or goes is the same one', () => {
+  it('a cluster keeps its identity when a node is added, moved or removed', () => {
     const lost = [finding('n3 has no database')];
     add([
       { findings: lost, subject: { addresses: ['10.0.0.11:17765', '10.0.0.12:17765'] } },
@@ -111,21 +111,21 @@ describe('a history of nights', () => {
     ]);
   });
 
-  it('knows a record that was added, also when it is forgotten', () => {
+  it('recognises an added record even after its run is forgotten', () => {
     add([{}, {}]);
     store.forget(night(2));
     expect([store.has('0.ndjson'), store.has('1.ndjson'), store.has('2.ndjson')]).toEqual([true, true, false]);
     expect([shown()?.runs, store.forget(night(2))]).toEqual([1, 0]);
   });
 
-  it('forgets what is older, and keeps the rest', () => {
+  it('forgets older runs and keeps newer ones', () => {
     add([{ findings: [finding('old')] }, {}, { findings: [finding('young')] }]);
     expect(store.forget(night(2))).toBe(1);
     expect(shown()?.episodes.map(({ title }) => title)).toEqual(['young']);
   });
 });
 
-it('a share of few runs has a wide interval', () => {
+it('a failure rate from few runs has a wide confidence interval', () => {
   // Wilson's interval, as in Newcombe (1998), table I: 0 of 20 and 15 of 148.
   expect(shareOf(0, 20).to).toBeCloseTo(0.1611, 3);
   expect([shareOf(15, 148).from, shareOf(15, 148).to].map((value) => value.toFixed(4))).toEqual(['0.0624', '0.1605']);

@@ -3,25 +3,24 @@ import { type CaseRecord, isFlaky } from './flakiness.js';
 import type { RunChange } from './run-summary.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
-/** What became of one series of runs. */
+/** The history of one series: the runs of one cluster with the same filter. */
 export interface History {
-  /** Id of the series: the name of a cluster, and what its runs were narrowed to. */
+  /** The id of the series: the cluster's name, followed by the filter if there is one. */
   readonly cluster: string;
-  /** Start of the first and last run, ISO 8601. */
+  /** `from` and `to` are the starts of the first and the last run, in ISO 8601. */
   readonly from: string;
   readonly to: string;
   readonly runs: number;
-  /** Exit code of the last run. */
   readonly lastExitCode: number;
   readonly episodes: readonly Episode[];
-  /** In the cluster, newest first. */
+  /** The changes in the cluster, newest first. */
   readonly changes: readonly RunChange[];
   readonly flaky: readonly CaseRecord[];
-  /** The other series of this cluster, and those of others that have its name: that of the latest run first. */
+  /** The other series of this cluster and of clusters with the same name, most recently run first. */
   readonly others: readonly PastSeries[];
 }
 
-/** Reads out of a store what happened in a series since a time (ISO 8601); undefined where there was no run. */
+/** Reads the history of a series since a time (ISO 8601). Returns undefined if it has no run in that period. */
 export function historyOf(store: HistoryStore, id: string, since: string): History | undefined {
   const all = store.series(since);
   const shown = all.find((one) => one.id === id);

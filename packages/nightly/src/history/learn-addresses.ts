@@ -3,8 +3,8 @@ import { addressesOf, readStart } from 'aisbf-check/runs';
 import type { HistoryStore } from './store.js';
 
 /**
- * A history that an earlier version made does not say where its clusters are; the records beside it do. Without them the next run of a name is taken
- * for one of the same cluster.
+ * Backfills cluster addresses from the run records, because histories written by earlier versions lack them. Without addresses, the next run with
+ * the same name would be attributed to the same cluster.
  */
 export async function learnAddresses(store: HistoryStore, folder: string): Promise<void> {
   for (const { cluster, file } of store.filesWithoutAddress()) {

@@ -2,29 +2,29 @@ import type { Io } from 'aisbf-check/commands';
 import { isLocal } from './is-local.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
-/** Id of the whole cluster whose file is here; undefined: there is none. */
-async function seriesHere(store: HistoryStore, io: Io): Promise<string | undefined> {
+/** Returns the id of the unfiltered series of the cluster file in the working directory, or undefined if there is no such file. */
+async function seriesOfClusterFile(store: HistoryStore, io: Io): Promise<string | undefined> {
   const { addressesOf, clusterHere } = await import('aisbf-check/runs');
   const here = await clusterHere(io);
   return here === undefined ? undefined : store.seriesOf({ name: here.name, addresses: addressesOf(here), scope: '' }).id;
 }
 
 /**
- * The series that is meant where nobody names one: the whole cluster whose file is here, else that of the latest run. A lab is never taken for a cluster
- * elsewhere, or for the one that had its name first.
+ * Chooses the series (the runs of one cluster with the same filter) to show by default: that of the cluster file in the working directory, or else
+ * the most recently run one. A local lab never displaces a remote cluster, or the cluster that had its name first.
  *
- * @param all those with a run, that of the latest run first
+ * @param all the series that have a run, most recently run first
  */
 export async function mainSeries(store: HistoryStore, all: readonly PastSeries[], io: Io): Promise<PastSeries | undefined> {
-  // To read the cluster file takes longer than all else.
+  // Reading the cluster file is the slowest step, so it is skipped if there is no choice.
   if (all.length < 2) return all[0];
-  const here = await seriesHere(store, io);
-  const whole = all.filter(({ scope }) => scope === '');
-  const [latest = all[0]] = [...whole.filter(({ id }) => !isLocal(store.addressesOf(id))), ...whole];
+  const configuredId = await seriesOfClusterFile(store, io);
+  const unfiltered = all.filter(({ scope }) => scope === '');
+  const [latest = all[0]] = [...unfiltered.filter(({ id }) => !isLocal(store.addressesOf(id))), ...unfiltered];
   return (
-    whole.find(({ id }) => id === here) ??
-    all.find(({ cluster }) => cluster === here) ??
-    whole.find(({ id }) => id === latest?.name && isLocal(store.addressesOf(latest.id))) ??
+    unfiltered.find(({ id }) => id === configuredId) ??
+    all.find(({ cluster }) => cluster === configuredId) ??
+    unfiltered.find(({ id }) => id === latest?.name && isLocal(store.addressesOf(latest.id))) ??
     latest
   );
 }

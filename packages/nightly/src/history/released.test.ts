@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a history that a released commit kept opens whole, with the findings that it had', () => {
+test('a history written by a released commit opens with all its findings', () => {
   const file = join(folder, 'history.sqlite');
   copyFileSync(join(RELEASED, '87fd6f3/history/history.sqlite'), file);
   const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, '87fd6f3/history/history.json'), 'utf8'));

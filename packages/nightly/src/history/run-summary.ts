@@ -8,41 +8,41 @@ export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity'> {
   readonly isWaived: boolean;
 }
 
-/** A change in the cluster that a run was the first to see. */
+/** A change in the cluster, stored with the first run that detected it. */
 export interface RunChange extends Pick<ClusterChange, 'since' | 'seen' | 'text'> {
-  /** Fingerprints of that run's findings whose suspects it touches. */
+  /** The fingerprints of that run's findings whose suspects the change affects. */
   readonly findings: readonly string[];
 }
 
-/** What a history keeps of one run. */
+/** The data that the history stores for one run. */
 export interface RunSummary {
   readonly subject: RunSubject;
-  /** When it began, ISO 8601. */
+  /** The start of the run, in ISO 8601. */
   readonly at: string;
   readonly exitCode: number;
-  /** False: it was cut off or inconclusive, so that a finding it lacks need not be gone. */
+  /** False if the run was interrupted or inconclusive. A finding that it lacks may then still exist. */
   readonly isWhole: boolean;
-  /** Side effects that it was permitted: with fewer it looks at less. */
+  /** The side effects that the run was permitted. With fewer permissions, a run checks less. */
   readonly allowed: readonly string[];
   readonly findings: readonly RunFinding[];
-  /** Test cases that passed, or failed for no known cause: the others are in the findings. */
+  /** The test cases that passed, or failed for no known cause. Explained failures are covered by `findings`. */
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
 }
 
 /**
- * Takes out of a judged run what a history keeps.
+ * Summarises an evaluated run for the history.
  *
- * @param checks those that the cluster has, whatever the run was narrowed to
+ * @param checks all checks of the cluster, regardless of the run's filter
  */
 export function summaryOf({ view, document, causes }: Assessment, checks: readonly Check[]): RunSummary {
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
-  const isCut = ended?.interrupted !== undefined || document.missingShards !== undefined;
+  const isIncomplete = ended?.interrupted !== undefined || document.missingShards !== undefined;
   return {
     subject: subjectOfRun(view.record, checks),
     at: started.at,
     exitCode: document.exitCode,
-    isWhole: !isCut && document.verdict !== 'unknown',
+    isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
     findings: document.findings.map((finding) => ({
       id: finding.id,

@@ -1,32 +1,32 @@
 import type { RunRecord } from 'aisbf-check';
 import { addressesOf, scopeOf } from 'aisbf-check/runs';
 
-/** What a run is a run of. Runs that are equal in it are one series, which has findings of its own. */
+/** The cluster and the filter of a run. Runs with the same subject form a series, whose findings are tracked separately. */
 export interface RunSubject {
-  /** Name of the cluster, as its file has it. */
+  /** The cluster's name in its cluster file. */
   readonly name: string;
-  /** Where the cluster is; empty: not known. */
+  /** The cluster's addresses. Empty if they are unknown. */
   readonly addresses: readonly string[];
-  /** What the run was narrowed to, in the words of a command line; empty: it is of the whole cluster. */
+  /** The run's filter as command-line options, such as `--node aisbf-3`. Empty if the run covers the whole cluster. */
   readonly scope: string;
 }
 
 /** A series of runs. */
 export interface Series {
-  /** What people call it: `shop`, `shop --node aisbf-3`. */
+  /** The name that users see: `shop`, `shop --node aisbf-3`. */
   readonly id: string;
-  /** Of the cluster, as its file has it. */
+  /** The cluster's name in its cluster file. */
   readonly name: string;
-  /** Id of the series of its whole cluster. */
+  /** The id of the same cluster's unfiltered series. */
   readonly cluster: string;
   readonly scope: string;
 }
 
-/** Addresses that are known from one place need not be from another. */
+/** A merged record has a cluster for each shard, and shards that ran on different machines may know different addresses. */
 const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started']['cluster'][] =>
   merged === undefined ? [started.cluster] : merged.parts.flatMap(clustersIn);
 
-/** @param checks those that the cluster has */
+/** Returns the subject of a recorded run. @param checks all checks of the cluster */
 export const subjectOfRun = (record: RunRecord, checks: readonly { readonly id: string }[]): RunSubject => ({
   name: record.started.cluster.name,
   addresses: [...new Set(clustersIn(record).flatMap(addressesOf))],

@@ -8,12 +8,12 @@ import type { CaseRecord } from './flakiness.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
 import type { RunSubject, Series } from './series.js';
 
-// Required, not imported: Node would first read through the whole driver for its exports, a tenth of the command's time.
+// With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
 const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
 
 /**
- * Version of the tables, written into the file. Tables are only added: version 2 has none of `series`, `addresses` and `permissions`, and a program
- * that knows that version goes on with a file of this one.
+ * The schema version, stored in the file. New versions only add tables (version 2 lacks `series`, `addresses` and `permissions`), so an older
+ * program can still use a newer file. Except in `series` and `addresses`, the column `cluster` holds the id of a series.
  */
 const TABLES_VERSION = 4;
 
@@ -40,33 +40,36 @@ CREATE TABLE IF NOT EXISTS changes (cluster TEXT NOT NULL, since TEXT NOT NULL, 
 PRAGMA user_version = ${TABLES_VERSION};
 `;
 
-/** Results are kept by month: ten thousand runs of 400 test cases are a few thousand rows. */
+/** Results are aggregated by month, so 10,000 runs of 400 test cases need only a few thousand rows. */
 const ADD_RESULT = `INSERT INTO results VALUES (?, ?, ?, 1, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET runs = runs + 1, failures = failures + excluded.failures,
   changes = changes + excluded.changes, last_passed = COALESCE(excluded.last_passed, last_passed), last_failed = COALESCE(excluded.last_failed, last_failed)`;
 
 type Row = Readonly<Record<string, unknown>>;
 
-// What the tables hold was written below. A schema library would take a tenth of the command's time to find nothing.
+// Rows are not validated: only this class writes them, and validation would cost 10% of the run time.
 const text = (row: Row, column: string): string => String(row[column]);
 const textOrNull = (row: Row, column: string): string | null => (row[column] === null ? null : text(row, column));
 const number = (row: Row, column: string): number => Number(row[column]);
 const flag = (row: Row, column: string): boolean => row[column] === 1;
 
-/** One of the words that a column may hold; the first where it holds another. */
-function word<T extends string>(row: Row, column: string, words: readonly [T, ...T[]]): T {
-  return words.find((one) => one === row[column]) ?? words[0];
+/** Reads a column that holds one of the given values. An unknown value becomes the first one. */
+function oneOf<T extends string>(row: Row, column: string, values: readonly [T, ...T[]]): T {
+  return values.find((value) => value === row[column]) ?? values[0];
 }
 
 const SEVERITIES = ['critical', 'error', 'warning'] as const;
 const ALERT_KINDS = ['new', 'worse', 'spreading', 'reminder', 'resolved'] as const;
 
-/** Of runs that an earlier version added it is not known. */
+/** The permissions are unknown for runs that an earlier version added. */
 const allowedIn = (row: Row): Pick<PastRun, 'allowed'> =>
   row['allowed'] === null ? {} : { allowed: text(row, 'allowed').split(',').filter(Boolean) };
 
 const findingOf = (row: Row): RunFinding => ({
-  ...{ fingerprint: text(row, 'fingerprint'), id: text(row, 'id'), title: text(row, 'title') },
-  ...{ severity: word(row, 'severity', SEVERITIES), isWaived: flag(row, 'is_waived') },
+  fingerprint: text(row, 'fingerprint'),
+  id: text(row, 'id'),
+  title: text(row, 'title'),
+  severity: oneOf(row, 'severity', SEVERITIES),
+  isWaived: flag(row, 'is_waived'),
 });
 
 const changeOf = (row: Row): RunChange => ({
@@ -78,10 +81,10 @@ const changeOf = (row: Row): RunChange => ({
 
 const withChanges = (changes: readonly RunChange[] | undefined): Pick<PastRun, 'changes'> => (changes === undefined ? {} : { changes });
 
-/** A run as the store gives it back. */
+/** A run as it is read from the store. */
 export type PastRun = Omit<RunSummary, 'results' | 'subject' | 'allowed'> &
   Partial<Pick<RunSummary, 'allowed'>> & {
-    /** What it was the first to see; absent: nothing. */
+    /** The cluster changes that this run was the first to detect. Absent if there are none. */
     readonly changes?: readonly RunChange[];
   };
 
@@ -93,18 +96,21 @@ export interface PastSeries extends Series {
   readonly exitCode: number;
 }
 
-/** Past runs in one SQLite file. A series is known by its id: that of a whole cluster is the cluster's name. */
+/**
+ * Stores past runs, sent alerts and pending uploads in one SQLite file. Runs are grouped into series: the runs of one cluster with the same filter.
+ * The id of an unfiltered series is the cluster's name.
+ */
 export class HistoryStore implements Disposable {
   readonly #database: InstanceType<typeof wasm.Database>;
 
-  /** @param file made where it is not there; `:memory:` keeps nothing */
+  /** @param file is created if it does not exist; `:memory:` stores nothing on disk */
   constructor(file: string) {
     if (existsSync(`${file}.lock`))
       throw new Error(
         `Failed to open the history ${file}: another command uses it. Please wait for that one; if there is none, delete ${file}.lock.`,
       );
     this.#database = new wasm.Database(file);
-    // To read through them again, where they are there, would take a tenth of a command's time.
+    // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
     if (this.#database.get('PRAGMA user_version')?.['user_version'] !== TABLES_VERSION) this.#database.exec(TABLES);
   }
 
@@ -112,36 +118,30 @@ export class HistoryStore implements Disposable {
     this.#database.close();
   }
 
-  /** Whether a record was added, also where it is forgotten since. */
+  /** Returns whether a record was ever added, even if its run has since been forgotten. */
   has(file: string): boolean {
     return this.#database.get('SELECT 1 FROM runs WHERE file = ?', [file]) !== null;
   }
 
-  /** Adds runs that it does not have, in the order of their time. */
+  /** Adds new runs, which must be in chronological order. */
   add(runs: readonly { readonly file: string; readonly summary: RunSummary }[]): void {
     this.#inTransaction(() => {
       for (const { file, summary } of runs) this.#addOne(file, summary);
     });
   }
 
-  /** What the runs of a series saw of their cluster. */
+  /** Returns the last known state of the cluster in a series. */
   state(series: string): ClusterState | undefined {
     const row = this.#database.get('SELECT state FROM states WHERE cluster = ?', [series]);
     return row === null ? undefined : JSON.parse(text(row, 'state'));
   }
 
-  /** Keeps the changes of a cluster, and the state that they led to. */
+  /** Stores the changes of a cluster and the resulting state. */
   addChanges(series: string, changes: readonly RunChange[], state: ClusterState): void {
     this.#inTransaction(() => {
       this.#database.run('INSERT OR REPLACE INTO states VALUES (?, ?)', [series, JSON.stringify(state)]);
-      for (const one of changes)
-        this.#database.run('INSERT INTO changes VALUES (?, ?, ?, ?, ?)', [
-          series,
-          one.since,
-          one.seen,
-          one.text,
-          JSON.stringify(one.findings),
-        ]);
+      for (const { since, seen, text: description, findings } of changes)
+        this.#database.run('INSERT INTO changes VALUES (?, ?, ?, ?, ?)', [series, since, seen, description, JSON.stringify(findings)]);
     });
   }
 
@@ -157,8 +157,8 @@ export class HistoryStore implements Disposable {
   }
 
   /**
-   * The cluster of that name which has one of these addresses: a node may come or move. Another cluster of the same name is called by its first address
-   * too.
+   * Returns the id of the known cluster with that name that shares the most addresses, because nodes may be added or moved. A different cluster with
+   * the same name gets the id `NAME at FIRST_ADDRESS`.
    */
   #clusterOf({ name, addresses }: Pick<RunSubject, 'name' | 'addresses'>): string {
     const known = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
@@ -173,21 +173,21 @@ export class HistoryStore implements Disposable {
     return known.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
   }
 
-  /** The series that such a run belongs to; it may have none yet. */
+  /** Returns the series that a run with this subject belongs to. It may not have any runs yet. */
   seriesOf(subject: RunSubject): Series {
     const cluster = this.#clusterOf(subject);
     const { name, scope } = subject;
     return { id: scope === '' ? cluster : `${cluster} ${scope}`, name, cluster, scope };
   }
 
-  /** Records of clusters whose addresses are not known, since an earlier version added them. */
+  /** Returns the records of clusters whose addresses are unknown because an earlier version added them. */
   filesWithoutAddress(): readonly { readonly cluster: string; readonly file: string }[] {
     return this.#database
       .all('SELECT cluster, file FROM runs WHERE cluster NOT IN (SELECT id FROM series UNION SELECT cluster FROM addresses)')
       .map((row) => ({ cluster: text(row, 'cluster'), file: text(row, 'file') }));
   }
 
-  /** Remembers where a cluster is. */
+  /** Stores the addresses of a cluster. */
   addAddresses(name: string, cluster: string, addresses: readonly string[]): void {
     for (const address of addresses) this.#database.run('INSERT OR IGNORE INTO addresses VALUES (?, ?, ?)', [name, cluster, address]);
   }
@@ -211,18 +211,18 @@ export class HistoryStore implements Disposable {
         .map((row) => [row['test_case'], row['has_passed'] === 1]),
     );
     using add = finalized(database.prepare(ADD_RESULT));
-    using remember = finalized(database.prepare('INSERT OR REPLACE INTO last_results VALUES (?, ?, ?)'));
+    using saveLastResult = finalized(database.prepare('INSERT OR REPLACE INTO last_results VALUES (?, ?, ?)'));
     for (const { testCase, hasPassed } of results) {
       const before = last.get(testCase);
       const hasChanged = before !== undefined && before !== hasPassed;
       add.run([series, testCase, at.slice(0, 7), hasPassed ? 0 : 1, hasChanged ? 1 : 0, hasPassed ? at : null, hasPassed ? null : at]);
-      if (before !== hasPassed) remember.run([series, testCase, hasPassed ? 1 : 0]);
+      if (before !== hasPassed) saveLastResult.run([series, testCase, hasPassed ? 1 : 0]);
     }
   }
 
-  /** Every series that has a run since a time (ISO 8601), that of the latest run first. */
+  /** Returns every series that has a run since a time (ISO 8601), most recently run first. */
   series(since = ''): readonly PastSeries[] {
-    // Of the row with the last time, as SQLite has it for MAX.
+    // With MAX, SQLite takes the unaggregated `exit_code` from the row that has the maximum.
     const rows = this.#database.all(
       `SELECT r.cluster AS id, COALESCE(s.name, r.cluster) AS name, COALESCE(s.cluster, r.cluster) AS cluster, COALESCE(s.scope, '') AS scope,
          COUNT(*) AS runs, MAX(r.at) AS at, r.exit_code
@@ -230,12 +230,17 @@ export class HistoryStore implements Disposable {
       [since],
     );
     return rows.map((row) => ({
-      ...{ id: text(row, 'id'), name: text(row, 'name'), cluster: text(row, 'cluster'), scope: text(row, 'scope') },
-      ...{ runs: number(row, 'runs'), at: text(row, 'at'), exitCode: number(row, 'exit_code') },
+      id: text(row, 'id'),
+      name: text(row, 'name'),
+      cluster: text(row, 'cluster'),
+      scope: text(row, 'scope'),
+      runs: number(row, 'runs'),
+      at: text(row, 'at'),
+      exitCode: number(row, 'exit_code'),
     }));
   }
 
-  /** The series of the whole cluster that was there before all others. */
+  /** Returns the id of the unfiltered series with the earliest run. */
   firstCluster(): string | undefined {
     const row = this.#database.get(
       "SELECT cluster FROM runs WHERE cluster NOT IN (SELECT id FROM series WHERE scope <> '') ORDER BY at LIMIT 1",
@@ -243,12 +248,12 @@ export class HistoryStore implements Disposable {
     return row === null ? undefined : text(row, 'cluster');
   }
 
-  /** Where a cluster was in its runs; empty: not known. */
+  /** Returns the addresses that a cluster had in its runs. Empty if they are unknown. */
   addressesOf(cluster: string): readonly string[] {
     return this.#database.all('SELECT address FROM addresses WHERE cluster = ?', [cluster]).map((row) => text(row, 'address'));
   }
 
-  /** Runs of a series since a time (ISO 8601), in order, without their results. */
+  /** Returns the runs of a series since a time (ISO 8601), oldest first, without their test results. */
   runs(cluster: string, since: string): readonly PastRun[] {
     const database = this.#database;
     const rows = database.all(
@@ -264,14 +269,16 @@ export class HistoryStore implements Disposable {
     const changesAt = groupBy(changes, ({ seen }) => seen);
     const byRun = groupBy(found, (row) => number(row, 'run'));
     return rows.map((row) => ({
-      ...{ at: text(row, 'at'), exitCode: number(row, 'exit_code'), isWhole: flag(row, 'is_whole') },
+      at: text(row, 'at'),
+      exitCode: number(row, 'exit_code'),
+      isWhole: flag(row, 'is_whole'),
       ...allowedIn(row),
       ...withChanges(changesAt[text(row, 'at')]),
       findings: (byRun[number(row, 'id')] ?? []).map(findingOf),
     }));
   }
 
-  /** Test cases of a cluster that failed since the month of that time, the most frequent first. */
+  /** Returns the test cases that failed in or after the month of `since`, most frequent first. */
   failedCases(cluster: string, since: string): readonly CaseRecord[] {
     const rows = this.#database.all(
       `SELECT test_case, SUM(runs) AS runs, SUM(failures) AS failures, SUM(changes) AS changes, MAX(last_passed) AS last_passed, MAX(last_failed) AS last_failed
@@ -279,35 +286,40 @@ export class HistoryStore implements Disposable {
       [cluster, since.slice(0, 7)],
     );
     return rows.map((row) => ({
-      ...{ testCase: text(row, 'test_case'), runs: number(row, 'runs') },
-      ...{ failures: number(row, 'failures'), changes: number(row, 'changes') },
-      ...{ lastPassed: textOrNull(row, 'last_passed'), lastFailed: textOrNull(row, 'last_failed') },
+      testCase: text(row, 'test_case'),
+      runs: number(row, 'runs'),
+      failures: number(row, 'failures'),
+      changes: number(row, 'changes'),
+      lastPassed: textOrNull(row, 'last_passed'),
+      lastFailed: textOrNull(row, 'last_failed'),
     }));
   }
 
-  /** Remembers the last message about a finding. */
+  /** Stores the latest alert about a finding, replacing the previous one. */
   addAlert(channel: string, { cluster, fingerprint, kind, severity, at }: SentAlert & { readonly cluster: string }): void {
     this.#database.run('INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?)', [cluster, channel, fingerprint, kind, severity, at]);
   }
 
-  /** The last message about each finding that a channel accepted. */
+  /** Returns the latest alert about each finding that a channel accepted. */
   alerts(cluster: string, channel: string): readonly SentAlert[] {
     const rows = this.#database.all('SELECT fingerprint, kind, severity, at FROM alerts WHERE cluster = ? AND channel = ?', [
       cluster,
       channel,
     ]);
     return rows.map((row) => ({
-      ...{ fingerprint: text(row, 'fingerprint'), kind: word(row, 'kind', ALERT_KINDS) },
-      ...{ severity: word(row, 'severity', SEVERITIES), at: text(row, 'at') },
+      fingerprint: text(row, 'fingerprint'),
+      kind: oneOf(row, 'kind', ALERT_KINDS),
+      severity: oneOf(row, 'severity', SEVERITIES),
+      at: text(row, 'at'),
     }));
   }
 
-  /** Remembers run records that are to be sent somewhere. */
+  /** Queues run records for upload to a target. */
   addUploads(target: string, files: readonly string[]): void {
     for (const file of files) this.#database.run('INSERT OR IGNORE INTO uploads VALUES (?, ?)', [target, file]);
   }
 
-  /** Those that were not sent yet, the oldest names first. */
+  /** Returns the records that are still waiting for upload, sorted by name. */
   uploads(target: string): readonly string[] {
     return this.#database.all('SELECT file FROM uploads WHERE target = ? ORDER BY file', [target]).map((row) => text(row, 'file'));
   }
@@ -316,19 +328,19 @@ export class HistoryStore implements Disposable {
     this.#database.run('DELETE FROM uploads WHERE target = ? AND file = ?', [target, file]);
   }
 
-  /** Forgets runs before a time, and results of the months before it. @returns how many runs */
+  /** Forgets the runs before a time, and the results of earlier months. @returns the number of forgotten runs */
   forget(before: string): number {
     const database = this.#database;
     database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM changes WHERE seen < ?', [before]);
     database.run('DELETE FROM results WHERE month < ?', [before.slice(0, 7)]);
-    // Their records may still be there, and must not be added again.
+    // The rows stay, because the record files may still exist and must not be added again.
     return database.run('UPDATE runs SET is_forgotten = 1 WHERE at < ? AND is_forgotten = 0', [before]).changes;
   }
 }
 
-/** The driver's statements must be ended by hand. */
+/** Makes a prepared statement disposable, because the driver does not finalize it automatically. */
 function finalized<T extends { finalize(): void }>(statement: T): T & Disposable {
   return Object.assign(statement, { [Symbol.dispose]: () => statement.finalize() });
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { latestOf } from './download-records.js';
 
-it('takes the latest record of each cluster, and others as they are', () => {
+it('selects the latest record of each cluster, and all records with custom names', () => {
   const names = [
     'shop-2026-12-22T02-00-00-000Z.ndjson',
     'shop-2026-12-21T02-00-00-000Z.ndjson',

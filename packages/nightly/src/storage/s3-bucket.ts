@@ -5,17 +5,17 @@ import type { S3Place } from './s3-place.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** A folder of a bucket. */
+/** The files below one prefix of an S3 bucket. */
 export interface S3Bucket {
   put(name: string, body: Buffer): Promise<void>;
   get(name: string): Promise<Uint8Array>;
-  /** Names of the files in it, without those of folders below. */
+  /** Returns the names of the files, excluding those in subfolders. */
   list(): Promise<readonly string[]>;
 }
 
 const isMissing = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND';
 
-/** The official SDK is installed by those who use it. */
+/** The AWS SDK is an optional dependency that users of S3 install themselves. */
 async function loadSdk(option: string) {
   try {
     return await import('@aws-sdk/client-s3');
@@ -25,12 +25,12 @@ async function loadSdk(option: string) {
   }
 }
 
-/** A server or a firewall that stays silent must not hold the run. */
+/** An unresponsive server or a firewall must not block the run. */
 const TIMEOUTS = { connectionTimeout: 10_000, socketTimeout: 20_000 };
 
 /**
- * The region of the variables or the profile. Without one the SDK would ask EC2 for that of this machine, which says nothing of the storage; only a
- * variable keeps it from that.
+ * Returns the region from the AWS variables or profile, or else the fallback. Without a region, the SDK would query EC2 for that of this machine,
+ * which is unrelated to the storage. Only an environment variable disables that query.
  */
 async function regionOr(fallback: string, configured: () => Promise<string>): Promise<string> {
   const name = 'AWS_EC2_METADATA_DISABLED';
@@ -44,8 +44,9 @@ async function regionOr(fallback: string, configured: () => Promise<string>): Pr
 }
 
 /**
- * The SDK reads the AWS variables and the profile by itself, and is asked what it found. Of storage with an endpoint of its own it would expect a
- * host name for each bucket, a region, and checksums that came to S3 in 2025. The endpoint for S3 overrides the general one
+ * Returns the client's settings, based on what the SDK reads from the AWS variables and profile. With a custom endpoint, they drop three defaults
+ * that S3-compatible storage may not support: a host name for each bucket, a required region, and the checksums that S3 added in 2025.
+ * The endpoint for S3 overrides the general one
  * (https://docs.aws.amazon.com/sdkref/latest/guide/feature-ss-endpoints.html, "Service-specific endpoints").
  * Host names: https://docs.aws.amazon.com/AmazonS3/latest/userguide/VirtualHosting.html, "Virtual hosting of general purpose buckets".
  * Region: https://docs.aws.amazon.com/sdk-for-javascript/latest/developer-guide/setting-region.html, "Set the AWS Region".
@@ -54,10 +55,10 @@ async function regionOr(fallback: string, configured: () => Promise<string>): Pr
 async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientConfig> {
   const unconfigured = new S3Client({});
   const { serviceConfiguredEndpoint, region: configuredRegion } = unconfigured.config;
-  // Older SDKs do not tell their endpoint.
+  // Older SDKs do not expose their endpoint.
   const endpoint = (await serviceConfiguredEndpoint?.()) || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'];
   unconfigured.destroy();
-  // AWS_DEFAULT_REGION is the command line's variable, which the SDK does not read.
+  // AWS_DEFAULT_REGION belongs to the AWS CLI, and the SDK does not read it.
   const fallback = env['AWS_DEFAULT_REGION'] || (endpoint ? 'us-east-1' : undefined);
   return {
     requestHandler: { ...TIMEOUTS, ...proxyAgents(env, { keepAlive: true }) },
@@ -67,14 +68,14 @@ async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientCon
 }
 
 /**
- * Opens a bucket; sends nothing yet.
+ * Creates a client for a bucket, without sending a request.
  *
- * @param option that needs it, for the message that the SDK is not installed
+ * @param option the command-line option to name in the error if the SDK is not installed
  * @throws {NotInstalled}
  */
 export async function openBucket({ bucket, prefix }: S3Place, option: string, env: Env): Promise<S3Bucket & Disposable> {
   const { GetObjectCommand, paginateListObjectsV2, PutObjectCommand, S3Client } = await loadSdk(option);
-  // It tries each request three times.
+  // The SDK makes 3 attempts for each request.
   const client = new S3Client(await configFor(S3Client, env));
   return {
     async put(name, body) {

@@ -1,11 +1,11 @@
-/** Where records lie in a bucket. */
+/** The location of run records in an S3 bucket. */
 export interface S3Place {
   readonly bucket: string;
-  /** Of every key; empty, or it ends with a slash. */
+  /** The prefix of every key. It is empty or ends with a slash. */
   readonly prefix: string;
 }
 
-/** Reads `s3://BUCKET/PREFIX`; undefined for anything else. */
+/** Parses `s3://BUCKET/PREFIX`. Returns undefined for any other text. */
 export function s3PlaceIn(text: string): S3Place | undefined {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*))?$/.exec(text) ?? [];
   if (bucket === undefined) return undefined;

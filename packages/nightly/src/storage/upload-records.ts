@@ -7,17 +7,15 @@ import type { HistoryStore } from '../history/store.js';
 import type { S3Bucket } from './s3-bucket.js';
 import { placeText, type S3Place } from './s3-place.js';
 
-/** Run records of a folder, and where they go. */
+/** Run records to upload, and their destination. */
 export interface Upload {
   readonly folder: string;
-  /** Their names in it. */
+  /** File names within `folder`. */
   readonly files: readonly string[];
   readonly place: S3Place;
 }
 
-/**
- * Puts run records into a bucket, with those that it did not take in earlier runs. What goes wrong is said, and tried again in the next run.
- */
+/** Uploads run records, including those that failed in earlier runs. A failure is logged, and the next run retries it. */
 export async function uploadRecords(
   { folder, files, place }: Upload,
   bucket: Pick<S3Bucket, 'put'>,
@@ -35,11 +33,11 @@ export async function uploadRecords(
       store.removeUpload(target, file);
       sent += 1;
     } catch (error) {
-      // One that was deleted since cannot be sent any more. ENOENT alone does not tell: the SDK reads files too.
+      // A deleted record is removed from the queue. ENOENT alone does not prove that it was deleted, because the SDK reads files too.
       if (error instanceof Error && 'code' in error && error.code === 'ENOENT' && !existsSync(join(folder, file)))
         store.removeUpload(target, file);
       failures.push(causeAndAdvice(error, 'check the bucket and the AWS variables'));
-      // Each of the others would wait as long.
+      // Each remaining upload would wait just as long.
       if (error instanceof ServiceError || (error instanceof Error && error.name === 'TimeoutError')) break;
     }
   }

@@ -3,7 +3,7 @@ import { costOf } from 'aisbf-check/runs';
 
 type Budget = NonNullable<Cluster['budget']>;
 
-/** What a run took, or several. */
+/** The resources that one or more runs have used. */
 export interface Spent {
   readonly requests: number;
   readonly completions: number;
@@ -12,26 +12,25 @@ export interface Spent {
 
 export const NOTHING: Spent = { requests: 0, completions: 0, tokens: 0 };
 
-/** Both together. */
-export const sumOf = (one: Spent, other: { readonly requests: number; readonly completions: number; readonly tokens?: number }): Spent => ({
-  requests: one.requests + other.requests,
-  completions: one.completions + other.completions,
-  tokens: one.tokens + (other.tokens ?? 0),
+export const sumOf = (total: Spent, run: { readonly requests: number; readonly completions: number; readonly tokens?: number }): Spent => ({
+  requests: total.requests + run.requests,
+  completions: total.completions + run.completions,
+  tokens: total.tokens + (run.tokens ?? 0),
 });
 
 const left = (limit: number | undefined, spent: number): number | undefined =>
   limit === undefined ? undefined : Math.max(0, limit - spent);
 
-/** What the next run may take: the budget of the cluster file holds for the whole watch. */
+/** Returns the budget for the next run of `watch`. The budget in the cluster file applies to all its runs together. */
 export function budgetLeft({ requests, completions, tokens, cost, ...price }: Budget, spent: Spent): Budget {
-  const rest = {
+  const remaining = {
     requests: left(requests, spent.requests),
     completions: left(completions, spent.completions),
     tokens: left(tokens, spent.tokens),
     cost: left(cost, costOf(spent.tokens, price) ?? 0),
   };
-  return { ...price, ...Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined)) };
+  return { ...price, ...Object.fromEntries(Object.entries(remaining).filter(([, value]) => value !== undefined)) };
 }
 
-/** Whether a run could still send something. */
+/** Returns true if the budget allows no further request. */
 export const isUsedUp = ({ requests }: Budget): boolean => requests === 0;

@@ -2,47 +2,48 @@ import { type Assessment, type ClusterChange, type Finding, fingerprintOf } from
 import { plural } from 'aisbf-check/commands';
 import { compareRuns } from 'aisbf-check/runs';
 
-/** `14:03:20`, in the time zone of this machine: a log of the same incident is read beside it. */
+/** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
 
-/** Says what changes from run to run, one line each with its time. Of the first run: its findings. */
+/** Logs what changes between the runs of `watch`, one timestamped line each. For the first run, it logs the findings. */
 export class WatchLog {
-  /** How many it has written. */
+  /** The number of lines written so far. */
   lines = 0;
-  /** Titles of the findings that were told and are not resolved, by fingerprint. */
-  readonly #standing = new Map<string, string>();
-  #before: Assessment | undefined;
+  /** The titles of the logged findings that are not resolved, by fingerprint. */
+  readonly #openFindings = new Map<string, string>();
+  #previousRun: Assessment | undefined;
 
   constructor(
     readonly say: (lines: readonly string[]) => void,
     readonly now: () => Date,
   ) {}
 
-  /** A finding is certain, during a run or at its end. */
+  /** Logs a confirmed finding, during a run or at its end, unless it is already open. */
   found(finding: Finding): void {
     const fingerprint = fingerprintOf(finding);
-    if (!this.#standing.has(fingerprint)) this.#write(this.#before === undefined ? 'FOUND' : 'NEW', finding.title);
-    this.#standing.set(fingerprint, finding.title);
+    if (!this.#openFindings.has(fingerprint)) this.#write(this.#previousRun === undefined ? 'FOUND' : 'NEW', finding.title);
+    this.#openFindings.set(fingerprint, finding.title);
   }
 
-  ended(run: Assessment, inCluster: readonly ClusterChange[]): void {
+  /** Logs the cluster changes, and the new and resolved findings, of a finished run. */
+  ended(run: Assessment, clusterChanges: readonly ClusterChange[]): void {
     const { findings } = run.document;
-    for (const { text } of inCluster) this.#write('CHANGED', text);
+    for (const { text } of clusterChanges) this.#write('CHANGED', text);
     for (const finding of findings) if (finding.waived === null) this.found(finding);
-    // A run that ended at its first finding has not looked for the others.
+    // A run that stopped at its first finding has not checked the others, so it cannot resolve them.
     if (run.view.record.ended?.certain === undefined) this.#resolveAllBut(findings);
-    const changed = this.#before === undefined ? [] : compareRuns(this.#before, run).changed;
+    const changed = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
     const worse = changed.filter((one) => one.after === 'fail').length;
     const better = changed.filter((one) => one.before === 'fail' && one.after === 'pass').length;
     if (worse + better > 0) this.#write('results', `${plural(worse, 'test case')} newly failing, ${better} passing again`);
-    this.#before = run;
+    this.#previousRun = run;
   }
 
   #resolveAllBut(findings: readonly Finding[]): void {
     const found = new Set(findings.map(fingerprintOf));
-    for (const [fingerprint, title] of this.#standing) {
+    for (const [fingerprint, title] of this.#openFindings) {
       if (found.has(fingerprint)) continue;
-      this.#standing.delete(fingerprint);
+      this.#openFindings.delete(fingerprint);
       this.#write('RESOLVED', title);
     }
   }

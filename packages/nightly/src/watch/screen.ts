@@ -1,17 +1,17 @@
 import { type Io, terminalText } from 'aisbf-check/commands';
 import { createLogUpdate } from 'log-update';
 
-/** Where a watch shows itself. */
+/** The output of `watch`: a log of events, and a live status below it. */
 export interface Screen {
-  /** What happened: a line each on stdout. */
+  /** Appends lines to the log on stdout. */
   say(lines: readonly string[]): void;
-  /** How things are now. It replaces what was shown before, and is shown on a terminal only. */
+  /** Replaces the live status. It is shown only on a terminal. */
   show(text: string): void;
-  /** Leaves what is shown, and gives the terminal back. */
+  /** Leaves the last status on the screen and restores the terminal. */
   end(): void;
 }
 
-/** The state moves on stderr, below what happened: `watch > incident.log` keeps the one and shows the other. */
+/** Creates the screen. The status goes to stderr, so `watch > incident.log` saves the events and still shows the status. */
 export function screenOf({ stdout, stderr }: Io): Screen {
   const write = (lines: readonly string[]): void => {
     for (const line of lines) stdout.write(terminalText(`${line}\n`));

@@ -1,15 +1,15 @@
 import { type Asker, type Behaviour, behaviour, type Reply, whole } from '../behaviour.js';
 
-/** The names that a node says it knows instead are the cluster's own. */
-const nameless = (reply: Reply): string => whole(reply).replace(/(Available[\w ]*): \[[^\]]*\]/, '$1: […]');
+/** Masks the list of available names in an error, because it differs between clusters. */
+const withoutAvailableNames = (reply: Reply): string => whole(reply).replace(/(Available[\w ]*): \[[^\]]*\]/, '$1: […]');
 
 const chat = (model: string): string => JSON.stringify({ model, messages: [{ role: 'user', content: 'aisbf-check' }] });
 
 function refused(id: string, title: string, body: string, path = '/api/v1/chat/completions', as: Asker = 'global'): Behaviour {
-  return behaviour({ id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } }, nameless);
+  return behaviour({ id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } }, withoutAvailableNames);
 }
 
-/** Chats that a node refuses before it asks anybody (docs/internals/aisbf 1.3, 1.5, 1.6). */
+/** These behaviours cover chat requests that a node rejects before it calls any provider (docs/internals/aisbf 1.3, 1.5, 1.6). */
 export const refusedChats: readonly Behaviour[] = [
   refused('nobody', 'without a token', chat('aisbf-check/none'), '/api/v1/chat/completions', 'nobody'),
   refused('stranger', 'with an unknown token', chat('aisbf-check/none'), '/api/v1/chat/completions', 'stranger'),

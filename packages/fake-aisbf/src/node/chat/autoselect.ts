@@ -23,15 +23,15 @@ function contentOf(result: ChatResult): string {
   return textOf(member(member(isList(choices) ? choices[0] : undefined, 'message'), 'content'));
 }
 
-/** Whether the chosen rotation served, so that no other need be tried. */
-function served(result: ChatResult): boolean {
+/** Returns whether the chosen rotation succeeded, so that no other needs to be tried. */
+function hasSucceeded(result: ChatResult): boolean {
   if (result.kind === 'stream') return result.error !== true;
   if (result.kind === 'failed' || result.body['aisbf_error'] === true) return false;
   return contentOf(result) !== '';
 }
 
-/** Choices are rotations; anything else fails, as it does on released nodes without streaming. */
-function askChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
+/** Sends the chat to the chosen rotation. Any other kind of choice fails, as it does on released nodes without streaming. */
+function chatWithChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
   const { node, owner, request, caller } = chat;
   const rotation = owner.rotations.get(choice);
   if (rotation === undefined) throw new HttpError(400, `Rotation ${choice} not found`);
@@ -43,22 +43,22 @@ interface Outcome {
   readonly choice: string;
 }
 
-/** Selects, asks, and on failure selects again among the rest. @throws the last choice's error where none is left. */
-async function firstServing(chat: AutoselectChat): Promise<Outcome> {
+/** Selects a rotation and sends it the chat. After a failure, it selects among the remaining ones. @throws the error of the last one */
+async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
   const ordered = chat.autoselect.available_models
     .filter((model) => model.model_id.trim() !== '')
     .sort((a, b) => a.priority - b.priority)
     .map((model) => model.model_id);
   const failed: string[] = [];
   for (;;) {
-    const open = ordered.filter((id) => !failed.includes(id));
-    const named = await selectionFor(chat.node, chat.owner, chat.autoselect, chat.request, failed);
-    const choice = named !== undefined && open.includes(named) ? named : open[0];
+    const remaining = ordered.filter((id) => !failed.includes(id));
+    const selected = await selectionFor(chat.node, chat.owner, chat.autoselect, chat.request, failed);
+    const choice = selected !== undefined && remaining.includes(selected) ? selected : remaining[0];
     if (choice === undefined) throw new HttpError(502, 'All autoselect models failed');
-    const isLast = open.length === 1;
+    const isLast = remaining.length === 1;
     try {
-      const result = await askChoice(chat, choice);
-      if (served(result) || isLast) return { result, choice };
+      const result = await chatWithChoice(chat, choice);
+      if (hasSucceeded(result) || isLast) return { result, choice };
     } catch (error) {
       if (isLast) throw error;
     }
@@ -66,18 +66,21 @@ async function firstServing(chat: AutoselectChat): Promise<Outcome> {
   }
 }
 
-/** A chat over an autoselect. Its own cache entry has the key of the rotation it chose: both are under the autoselect's id. */
+/**
+ * Handles a chat for an autoselect, a route on which a model chooses the rotation.
+ * The autoselect and the chosen rotation write the same cache entry, because both use the autoselect's id as the model.
+ */
 export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> {
   const { node, request, caller } = chat;
   const startedAt = performance.now();
   const cached = await readCached(node, request, '');
   if (cached) return { kind: 'dict', body: cached };
-  const { result, choice } = await firstServing(chat);
+  const { result, choice } = await tryChoices(chat);
   if (result.kind !== 'dict' && result.kind !== 'object') return result;
   await writeCached(node, request, '', result.body);
   if (result.kind === 'dict') {
-    const done = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
-    await recordResponse(node, { ...done, autoselectId: chat.autoselectId, kind: 'selector' }, result);
+    const execution = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
+    await recordResponse(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);
   }
   return result;
 }

@@ -3,10 +3,10 @@ import type { JsonObject } from '../json.js';
 import type { FakeNode } from '../node.js';
 import type { ChatRequest } from './chat-types.js';
 
-/** The key a request is cached under. @param endpoint the provider's for a direct call, '' for rotations and autoselects. */
+/** Returns the cache key of a request. @param endpoint the provider's endpoint for a direct call, or '' for rotations and autoselects */
 export const keyOf = (request: ChatRequest, endpoint: string): string => cacheKey({ ...request, endpoint, model: request.model ?? '' });
 
-/** A cache that does not answer is a miss. Streams are never cached. */
+/** Returns the cached response to a chat. A cache failure counts as a miss, and streams are never cached. */
 export async function readCached(node: FakeNode, request: ChatRequest, endpoint: string): Promise<JsonObject | undefined> {
   if (request.stream) return undefined;
   try {

@@ -1,34 +1,34 @@
 import type { Json, JsonObject } from '../json.js';
 
-/** A chat as it goes to providers: what else a client sends is dropped. */
+/** The fields of a chat request that are passed on to providers. All others are dropped. */
 export interface ChatRequest {
-  /** Absent in an autoselect's own selection call over a rotation. */
+  /** Absent when an autoselect sends its selection prompt to a rotation. */
   readonly model?: string;
   readonly messages: readonly Json[];
   readonly temperature?: number | null;
-  readonly maxTokens?: number | null;
+  readonly maxTokens?: number | null | undefined;
   readonly stream: boolean;
-  readonly tools?: Json;
-  readonly toolChoice?: Json;
+  readonly tools?: Json | undefined;
+  readonly toolChoice?: Json | undefined;
 }
 
-/** Who asks. A global token and authentication switched off have no user. */
+/** The sender of a request. Both ids are null for a global token, and when authentication is disabled. */
 export interface Caller {
   readonly userId: number | null;
   readonly tokenId: number | null;
 }
 
-/** A completion: of AISBF's own making (`dict`), or as an SDK gave it (`object`). */
+/** A completion that AISBF built itself (a Python `dict`), or that a provider's SDK returned (an `object`). */
 export interface ChatResponse {
   readonly kind: 'dict' | 'object';
   readonly body: JsonObject;
-  /** By a direct call, not from the cache: such answers vary by cookie. */
+  /** True if a direct call reached the provider and not the cache. Such responses have `Vary: Cookie`. */
   readonly executed?: boolean;
 }
 
 /**
- * What a chat comes to. The released node handles answers of its own making (`dict`), those of an SDK (`object`) and finished responses
- * (`failed`, `stream`) differently: failover headers, usage rows and autoselects work with the first only.
+ * The result of a chat. Released nodes treat `dict`, `object` and ready-made HTTP responses (`failed`, `stream`) differently:
+ * failover headers, usage rows and autoselects work only with `dict`.
  */
 export type ChatResult =
   | ChatResponse
@@ -44,7 +44,7 @@ export type ChatResult =
 
 export const unixNow = (): number => Math.floor(Date.now() / 1000);
 
-/** A stand-in for the release's tokenizer: one token for four characters. */
+/** Approximates the release's tokenizer with 1 token per 4 characters. */
 export function estimateTokens(messages: readonly Json[]): number {
   return Math.max(1, Math.ceil(JSON.stringify(messages).length / 4));
 }

@@ -13,12 +13,12 @@ import { recordEstimate, recordResponse } from './usage.js';
 export interface DirectChat {
   readonly node: FakeNode;
   readonly providerId: string;
-  /** Whose provider: null for a global one. */
+  /** The id of the user who owns the provider, or null for a global provider. */
   readonly ownerId: number | null;
-  /** The configuration the handler froze: its endpoint goes into the cache key. */
+  /** The provider's configuration as the node first read it. Its endpoint is part of the cache key. */
   readonly frozen: ProviderConfig | undefined;
   readonly request: ChatRequest;
-  /** null: the node asks itself (an autoselect's selection); then nothing is recorded. */
+  /** Null if the node itself sends the chat (an autoselect's selection prompt). No usage is recorded then. */
   readonly caller: Caller | null;
 }
 
@@ -37,21 +37,21 @@ async function enabledProvider(chat: DirectChat): Promise<ProviderHandler> {
   return provider;
 }
 
-/** The prompt's size, told in answers of AISBF's own making. */
+/** Adds the size of the prompt, which AISBF reports in the completions that it builds itself. */
 export const withContext = (body: JsonObject, request: ChatRequest): JsonObject => ({
   ...body,
   usage: { ...(typeof body['usage'] === 'object' ? body['usage'] : {}), effective_context: estimateTokens(request.messages) },
 });
 
-/** Models are also known as `provider/model`: the prefix goes. */
+/** Removes the prefix from a model that is written as `provider/model`. */
 function withoutPrefix(request: ChatRequest, providerId: string): ChatRequest {
   const { model } = request;
   return model?.startsWith(`${providerId}/`) ? { ...request, model: model.slice(providerId.length + 1) } : request;
 }
 
 /**
- * A chat with one provider, answered from the cache where it can be.
- * @throws HttpError 503 in cooldown, 500 (or 429) with the upstream's words; plain errors where the provider cannot be built.
+ * Handles a chat with one named provider, using the response cache if possible.
+ * @throws HttpError 503 during a cooldown, or 500 (or 429) with the provider's message; a plain error if the provider cannot be built
  */
 export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const { node, providerId, caller, request } = chat;
@@ -61,25 +61,25 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const cached = await readCached(node, keyed, endpoint);
   if (cached) return { kind: 'dict', body: cached };
   const provider = await enabledProvider(chat);
-  const done = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
+  const execution = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
   try {
     const response = await provider.chat(request);
     const result = response.kind === 'dict' ? { ...response, body: withContext(response.body, request) } : response;
     await writeCached(node, keyed, endpoint, result.body);
     await provider.state.recordSuccess();
-    if (done) await recordResponse(node, done, result);
+    if (execution) await recordResponse(node, execution, result);
     return { ...result, executed: true };
   } catch (cause) {
     const passes429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
     if (!passes429) await provider.state.recordFailure();
-    if (done) await recordEstimate(node, done, cause instanceof Error ? cause.name : 'Exception');
+    if (execution) await recordEstimate(node, execution, cause instanceof Error ? cause.name : 'Exception');
     throw new HttpError(passes429 ? 429 : 500, messageOf(cause), { cause }, true);
   }
 }
 
 async function* directChunks(chat: DirectChat, provider: ProviderHandler): AsyncGenerator<string> {
   const { node, providerId, caller, request } = chat;
-  const done = caller && {
+  const execution = caller && {
     caller,
     providerId,
     model: request.model ?? 'unknown',
@@ -89,16 +89,16 @@ async function* directChunks(chat: DirectChat, provider: ProviderHandler): Async
   try {
     yield* provider.stream(request);
     await provider.state.recordSuccess();
-    if (done) await recordEstimate(node, done, null);
+    if (execution) await recordEstimate(node, execution, null);
   } catch (error) {
     await provider.state.recordFailure();
-    if (done) await recordEstimate(node, done, error instanceof Error ? error.name : 'Exception');
-    // The status has gone out already: a client sees the failure in this line only.
+    if (execution) await recordEstimate(node, execution, error instanceof Error ? error.name : 'Exception');
+    // The status has already been sent, so only this event shows the failure to the client.
     yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
   }
 }
 
-/** A streamed chat with one provider: never cached, 200 whatever the upstream says. */
+/** Handles a streamed chat with one provider. It is never cached, and its status is 200 even if the provider fails. */
 export async function directStream(chat: DirectChat): Promise<Extract<ChatResult, { kind: 'stream' }>> {
   const provider = await enabledProvider(chat);
   return { kind: 'stream', status: 200, chunks: directChunks(chat, provider) };

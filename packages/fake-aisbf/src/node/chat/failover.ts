@@ -8,7 +8,7 @@ export interface Served {
   readonly model: string;
 }
 
-/** What a client is told when another provider or model served than the preferred one. */
+/** Informs the client that a rotation used a provider or model other than its preferred one. */
 export interface FailoverNotice {
   readonly metadata: JsonObject;
   readonly banner: string;
@@ -33,7 +33,7 @@ function withBanner(choice: Json | undefined, banner: string): Json {
   return { ...choice, message: { ...message, content: banner + textOf(message['content']) } };
 }
 
-/** The answer with the notice in it, in words and as data. */
+/** Adds the notice to a completion, both as a banner before the text and as the field `aisbf_failover`. */
 export function withNotice(body: JsonObject, notice: FailoverNotice): JsonObject {
   const choices = body['choices'];
   const [first, ...rest] = isList(choices) ? choices : [];
@@ -42,7 +42,7 @@ export function withNotice(body: JsonObject, notice: FailoverNotice): JsonObject
 
 const headerText = (value: unknown): string => textOf(value).replace(/[^\u0020-\u007e]/g, '');
 
-/** The headers that go with an answer, read from its `aisbf_failover`; none where nothing was switched. */
+/** Returns the response headers for the given `aisbf_failover` field. There are none without a failover. */
 export function failoverHeaders(metadata: Json | undefined): Readonly<Record<string, string>> {
   if (member(metadata, 'switched') !== true) return {};
   const used = member(metadata, 'used');
@@ -56,7 +56,7 @@ export function failoverHeaders(metadata: Json | undefined): Readonly<Record<str
   };
 }
 
-/** The first chunk of a stream that another provider serves. */
+/** Returns the chunk that announces a failover at the start of a stream. */
 export function noticeChunk(notice: FailoverNotice, used: Served): string {
   const fingerprint = createHash('md5').update(`${used.provider}:aisbf:fingerprint`).digest('hex').slice(0, 24);
   const chunk = {

@@ -6,7 +6,7 @@ import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { directChat, directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
 
-/** Chats over what a node's files hold, for global tokens and users of role admin. */
+// These handlers serve chats for the routes in the node's configuration files. Global tokens and users with the admin role may use them.
 
 export interface RouteCall {
   readonly node: FakeNode;
@@ -14,21 +14,21 @@ export interface RouteCall {
   readonly caller: Caller;
 }
 
-const ownerOf = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
+const globalOwner = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
 
 export const keysText = (map: ReadonlyMap<string, unknown>): string => repr([...map.keys()]);
 
-/** @param request its model is the bare rotation id. */
+/** Handles a chat for the global rotation `id`, which has no `rotation/` prefix. */
 export function globalRotation({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const rotation = node.config.rotations.get(id);
   if (rotation === undefined) throw new HttpError(400, `Rotation '${id}' not found. Available: ${keysText(node.config.rotations)}`);
-  return rotationChat({ node, rotationId: id, rotation, owner: ownerOf(node), request: { ...request, model: id }, caller });
+  return rotationChat({ node, rotationId: id, rotation, owner: globalOwner(node), request: { ...request, model: id }, caller });
 }
 
 export function globalAutoselect({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const autoselect = node.config.autoselects.get(id);
   if (autoselect === undefined) throw new HttpError(400, `Autoselect '${id}' not found. Available: ${keysText(node.config.autoselects)}`);
-  return autoselectChat({ node, autoselectId: id, autoselect, owner: ownerOf(node), request: { ...request, model: id }, caller });
+  return autoselectChat({ node, autoselectId: id, autoselect, owner: globalOwner(node), request: { ...request, model: id }, caller });
 }
 
 export function globalProvider({ node, request, caller }: RouteCall, providerId: string, model: string): Promise<ChatResult> {
@@ -50,7 +50,7 @@ export function globalChat(call: RouteCall): Promise<ChatResult> {
   return globalProvider(call, kind, rest);
 }
 
-/** `POST /api/{provider}/chat/completions`: what stands before the model's first slash is thrown away. */
+/** `POST /api/{provider}/chat/completions`: the part of the model before its first slash is ignored. */
 export function providerPathChat(call: RouteCall, providerId: string): Promise<ChatResult> {
   const parts = splitModel(call.node, call.request.model ?? '');
   if (parts === undefined) throw new HttpError(400, badFormat);

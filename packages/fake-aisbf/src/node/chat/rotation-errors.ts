@@ -4,7 +4,7 @@ import type { FakeNode } from '../node.js';
 import { dumps, repr } from '../python.js';
 import { type ChatResult, unixNow } from './chat-types.js';
 
-/** The fake completion a rotation answers when none of its providers did. */
+// When all providers of a rotation fail, released AISBF returns a completion whose text describes the failure. This file builds it.
 
 interface Failure {
   readonly node: FakeNode;
@@ -13,13 +13,13 @@ interface Failure {
   readonly stream: boolean;
 }
 
-/** What this process has counted against a provider, as clients may read it. */
-function status(node: FakeNode, id: string, otherwise: string): string {
+/** Returns the line that shows a provider's failures and cooldown, as counted by this process. */
+function providerStatusLine(node: FakeNode, id: string, labelWithoutCooldown: string): string {
   if (!node.config.providers.has(id)) return `• ${id}: Not configured`;
   const tracking = node.tracking.get(id);
   const failures = tracking?.failures ?? 0;
   const until = tracking?.disabledUntil ?? null;
-  if (until === null) return `• ${id}: ${otherwise} (failures: ${failures})`;
+  if (until === null) return `• ${id}: ${labelWithoutCooldown} (failures: ${failures})`;
   const left = Math.trunc(until - Date.now() / 1000);
   const cooldown = left > 0 ? `cooldown: ${left}s remaining` : 'cooldown expired';
   return `• ${id}: Rate limited (${cooldown}, failures: ${failures})`;
@@ -32,11 +32,11 @@ async function* errorChunks(id: string, model: string, content: string, usage: J
   yield 'data: [DONE]\n\n';
 }
 
-function response(failure: Failure, headline: string, details: readonly string[], more: JsonObject): ChatResult {
+function errorCompletion(failure: Failure, headline: string, details: readonly string[], extraFields: JsonObject): ChatResult {
   const { rotationId, rotation, stream } = failure;
   const content = `${headline} Details:\n${details.slice(1).join('\n')}`;
   const id = `error-${rotationId}-${unixNow()}`;
-  // Python counts characters, JavaScript UTF-16 units: the bullets are one of either.
+  // Python counts characters and JavaScript counts UTF-16 units, but a bullet is 1 in both.
   const usage = { prompt_tokens: 0, completion_tokens: content.length, total_tokens: content.length };
   const httpStatus = rotation.notifyerrors ? 200 : 429;
   if (stream) return { kind: 'stream', status: httpStatus, chunks: errorChunks(id, rotationId, content, usage), error: true };
@@ -49,13 +49,13 @@ function response(failure: Failure, headline: string, details: readonly string[]
     usage,
     aisbf_error: true,
     rotation_id: rotationId,
-    ...more,
+    ...extraFields,
     error_details: details,
   };
   return httpStatus === 200 ? { kind: 'dict', body } : { kind: 'failed', status: httpStatus, body };
 }
 
-/** Every provider was disabled before anything was asked. */
+/** Returns the response for a rotation whose providers were all disabled, so that none was called. */
 export function noneAvailable(failure: Failure, skipped: readonly string[]): ChatResult {
   const { node, rotationId, rotation } = failure;
   const details = [
@@ -63,14 +63,14 @@ export function noneAvailable(failure: Failure, skipped: readonly string[]): Cha
     '',
     `**Total providers in rotation:** ${rotation.providers.length}`,
     `**Providers skipped (rate limited):** ${skipped.length}`,
-    ...(skipped.length > 0 ? ['', '**Skipped providers:**', ...skipped.map((id) => status(node, id, 'Rate limited'))] : []),
+    ...(skipped.length > 0 ? ['', '**Skipped providers:**', ...skipped.map((id) => providerStatusLine(node, id, 'Rate limited'))] : []),
   ];
-  return response(failure, `All providers in rotation '${rotationId}' failed.`, details, {});
+  return errorCompletion(failure, `All providers in rotation '${rotationId}' failed.`, details, {});
 }
 
 export const maxAttempts = 5;
 
-/** Providers were asked, none answered well. */
+/** Returns the response for a rotation in which every attempt failed. */
 export function allFailed(failure: Failure, tried: readonly string[], lastError: string | null): ChatResult {
   const { node, rotationId, rotation } = failure;
   const headline = `All providers in rotation '${rotationId}' failed after ${maxAttempts} attempts.`;
@@ -84,8 +84,8 @@ export function allFailed(failure: Failure, tried: readonly string[], lastError:
     lastError ?? 'None',
     '',
     '**Provider status:**',
-    ...rotation.providers.map((member) => status(node, member.provider_id, 'Available')),
+    ...rotation.providers.map((member) => providerStatusLine(node, member.provider_id, 'Available')),
   ];
   const more = { attempted_models: tried, attempted_count: tried.length, max_retries: maxAttempts, last_error: lastError };
-  return response(failure, headline, details, more);
+  return errorCompletion(failure, headline, details, more);
 }

@@ -9,13 +9,13 @@ export interface Candidate {
   readonly weight: number;
 }
 
-/** Whose rotation and providers: the global ones where ownerId is null. */
+/** The owner of a rotation, and the providers that it can use. `ownerId` is null for the global configuration. */
 export interface RotationOwner {
   readonly ownerId: number | null;
   readonly providers: ReadonlyMap<string, ProviderConfig>;
 }
 
-/** Providers that may be asked, in file order, and those left out because they are disabled or unknown. */
+/** Returns the usable models of a rotation in file order, and the providers that are skipped because they are disabled or unknown. */
 export async function availableMembers(
   node: FakeNode,
   rotation: RotationConfig,
@@ -45,14 +45,14 @@ export async function availableMembers(
 }
 
 /**
- * Weight is priority, not proportion: the heaviest first, those of equal top weight in turn. The turn is kept per process, so each node
- * begins with the first.
+ * Sorts candidates by descending weight: a weight is a priority, not a share of the traffic. Candidates that share the top weight rotate
+ * round-robin. The position is kept per process, so every node starts with the first.
  */
-export function inOrder(node: FakeNode, turnKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
+export function inOrder(node: FakeNode, roundRobinKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
   const sorted = [...candidates].sort((a, b) => b.weight - a.weight);
   const top = sorted.filter((candidate) => candidate.weight === sorted[0]?.weight);
   if (top.length < 2) return sorted;
-  const slot = (node.roundRobin.get(turnKey) ?? 0) % top.length;
-  node.roundRobin.set(turnKey, slot + 1);
+  const slot = (node.roundRobin.get(roundRobinKey) ?? 0) % top.length;
+  node.roundRobin.set(roundRobinKey, slot + 1);
   return [...top.slice(slot), ...top.slice(0, slot), ...sorted.slice(top.length)];
 }

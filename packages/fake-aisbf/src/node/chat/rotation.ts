@@ -31,7 +31,7 @@ interface Attempt {
 
 const maxTriesPerModel = 2;
 
-const executed = ({ chat, candidate, startedAt }: Attempt) => ({
+const executionOf = ({ chat, candidate, startedAt }: Attempt) => ({
   caller: chat.caller,
   providerId: candidate.provider,
   model: candidate.model,
@@ -40,7 +40,7 @@ const executed = ({ chat, candidate, startedAt }: Attempt) => ({
   rotationId: chat.rotationId,
 });
 
-async function responseOf(attempt: Attempt): Promise<ChatResult> {
+async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   const { chat, candidate, provider, notice } = attempt;
   const { node, request } = chat;
   const response = await provider.chat({ ...request, model: candidate.model });
@@ -49,10 +49,10 @@ async function responseOf(attempt: Attempt): Promise<ChatResult> {
   await writeCached(node, request, '', body);
   if (response.kind === 'object') return { kind: 'object', body };
   const shown = notice ? withNotice(body, notice) : body;
-  // Memory keeps the object itself, so that the notice added afterwards shows in its hits; Redis keeps what was written.
+  // A released node's memory cache holds the same object, so its hits include the notice that is added later. Redis hits do not.
   if (notice && node.responses.backend === 'memory') await writeCached(node, request, '', shown);
-  // Only answers of AISBF's own making leave a usage row here.
-  await recordResponse(node, executed(attempt), { kind: 'dict', body });
+  // Only completions that AISBF builds itself (`dict`) get a usage row here.
+  await recordResponse(node, executionOf(attempt), { kind: 'dict', body });
   return { kind: 'dict', body: shown };
 }
 
@@ -62,16 +62,16 @@ async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, rest: 
     if (notice) yield noticeChunk(notice, candidate);
     for (let next = first; !next.done; next = await rest.next()) yield next.value;
     await provider.state.recordSuccess();
-    await recordEstimate(chat.node, executed(attempt), null);
+    await recordEstimate(chat.node, executionOf(attempt), null);
   } catch (error) {
     await provider.state.recordFailure();
-    await recordEstimate(chat.node, executed(attempt), error instanceof Error ? error.name : 'Exception');
+    await recordEstimate(chat.node, executionOf(attempt), error instanceof Error ? error.name : 'Exception');
     yield `data: ${dumps({ error: messageOf(error) })}\n\n`;
   }
 }
 
-/** Takes the first chunk before the status goes out, so that a provider that fails at once can be replaced. */
-async function streamOf(attempt: Attempt): Promise<ChatResult> {
+/** Reads the first chunk before the status is sent, so that a provider that fails immediately can still be replaced. */
+async function attemptStream(attempt: Attempt): Promise<ChatResult> {
   const { chat, candidate, provider, notice } = attempt;
   const chunks = provider.stream({ ...chat.request, model: candidate.model })[Symbol.asyncIterator]();
   const first = await chunks.next();
@@ -80,7 +80,7 @@ async function streamOf(attempt: Attempt): Promise<ChatResult> {
   return { kind: 'stream', status: 200, headers, chunks: chunksOf(attempt, first, chunks) };
 }
 
-async function execute(chat: RotationChat, startedAt: number): Promise<ChatResult> {
+async function tryCandidates(chat: RotationChat, startedAt: number): Promise<ChatResult> {
   const { node, rotation, owner, request } = chat;
   const failure = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
   const { candidates, skipped } = await availableMembers(node, rotation, owner);
@@ -94,23 +94,23 @@ async function execute(chat: RotationChat, startedAt: number): Promise<ChatResul
     const candidate = ordered.find((one) => !givenUp.includes(one));
     if (candidate === undefined) break;
     const provider = await buildProvider(node, candidate.provider, owner.ownerId);
-    // The release does not go on to the next here: the attempt is spent.
+    // The release wastes the attempt here and does not move on to the next candidate.
     if (provider.state.disabledReason()) continue;
     const notice = rotation.notify_on_failover ? failoverNotice(chat.rotationId, preferred, candidate) : undefined;
-    const one: Attempt = { chat, candidate, provider, notice, startedAt };
+    const current: Attempt = { chat, candidate, provider, notice, startedAt };
     try {
-      return await (request.stream ? streamOf(one) : responseOf(one));
+      return await (request.stream ? attemptStream(current) : attemptCompletion(current));
     } catch (error) {
       lastError = messageOf(error);
       const tried = (tries.get(candidate) ?? 0) + 1;
       tries.set(candidate, tried);
-      const pointless = isNonRetryable(error);
-      if (!pointless) await provider.state.recordFailure();
-      if (pointless || tried >= maxTriesPerModel) givenUp.push(candidate);
+      const isPermanent = isNonRetryable(error);
+      if (!isPermanent) await provider.state.recordFailure();
+      if (isPermanent || tried >= maxTriesPerModel) givenUp.push(candidate);
     }
   }
-  const done = { caller: chat.caller, providerId: 'rotation', model: chat.rotationId, messages: request.messages, startedAt };
-  await recordEstimate(node, { ...done, rotationId: chat.rotationId, kind: 'selector' }, 'RotationFailure');
+  const execution = { caller: chat.caller, providerId: 'rotation', model: chat.rotationId, messages: request.messages, startedAt };
+  await recordEstimate(node, { ...execution, rotationId: chat.rotationId, kind: 'selector' }, 'RotationFailure');
   return allFailed(
     failure,
     givenUp.map((candidate) => candidate.model),
@@ -119,11 +119,11 @@ async function execute(chat: RotationChat, startedAt: number): Promise<ChatResul
 }
 
 /**
- * A chat over a rotation: from the cache where it can be, else by the members in order of weight, up to five attempts.
- * @throws plain errors where a member cannot be built.
+ * Handles a chat for a rotation, a list of providers with failover. On a cache miss, it tries them by weight, for up to 5 attempts.
+ * @throws a plain error if one of the providers cannot be built
  */
 export async function rotationChat(chat: RotationChat): Promise<ChatResult> {
   const startedAt = performance.now();
   const cached = await readCached(chat.node, chat.request, '');
-  return cached ? { kind: 'dict', body: cached } : execute(chat, startedAt);
+  return cached ? { kind: 'dict', body: cached } : tryCandidates(chat, startedAt);
 }

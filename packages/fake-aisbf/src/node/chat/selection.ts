@@ -10,7 +10,7 @@ import { directChat } from './direct.js';
 import { rotationChat } from './rotation.js';
 import type { RotationOwner } from './rotation-members.js';
 
-/** Whose an autoselect is: it may choose among these rotations. */
+/** The owner of an autoselect, and the rotations that the autoselect can choose from. */
 export interface AutoselectOwner extends RotationOwner {
   readonly rotations: ReadonlyMap<string, RotationConfig>;
 }
@@ -19,15 +19,15 @@ const selectionTtlMs = 3_600_000;
 const tailMessages = 5;
 const maxPartLength = 800;
 
-const ownSkillText =
+const defaultSystemPrompt =
   'Choose the one model of the list that fits the task. Answer with its id between aisbf_model_autoselection tags, nothing else.\n';
 
-/** The release reads its own prompt text from a file of the installation; an installed one is taken where there is one. */
-function skillText(home: string): string {
+/** The release reads its selection instructions from an installed file. The fake uses that file if it exists. */
+function systemPrompt(home: string): string {
   const installed = ['/usr/share/aisbf', join(home, '.local', 'share', 'aisbf')]
     .map((folder) => join(folder, 'autoselect.md'))
     .find(existsSync);
-  return installed === undefined ? ownSkillText : readFileSync(installed, 'utf8');
+  return installed === undefined ? defaultSystemPrompt : readFileSync(installed, 'utf8');
 }
 
 function partText(part: Json): string {
@@ -41,11 +41,11 @@ function messageText(message: Json): string {
   return `${textOf(member(message, 'role')) || 'user'}: ${text.length > maxPartLength ? `${text.slice(0, maxPartLength)}...[truncated]` : text}`;
 }
 
-/** The last five messages: what is wanted now. */
+/** The last 5 messages are the current task. Earlier ones are its context. */
 const taskOf = (request: ChatRequest): string => request.messages.slice(-tailMessages).map(messageText).join('\n');
 const contextOf = (request: ChatRequest): string => request.messages.slice(0, -tailMessages).map(messageText).join('\n');
 
-function requestOf(node: FakeNode, autoselect: AutoselectConfig, request: ChatRequest, failed: readonly string[]): ChatRequest {
+function selectionRequest(node: FakeNode, autoselect: AutoselectConfig, request: ChatRequest, failed: readonly string[]): ChatRequest {
   const models = autoselect.available_models
     .filter((model) => !failed.includes(model.model_id))
     .map((model) => `<model><model_id>${model.model_id}</model_id><model_description>${model.description}</model_description></model>\n`)
@@ -62,7 +62,7 @@ ${models}
 <aisbf_autoselect_fallback>${autoselect.fallback}</aisbf_autoselect_fallback>${failedNote}`;
   return {
     messages: [
-      { role: 'system', content: skillText(node.config.home) },
+      { role: 'system', content: systemPrompt(node.config.home) },
       { role: 'user', content },
     ],
     temperature: 0,
@@ -71,12 +71,12 @@ ${models}
   };
 }
 
-const nobody = { userId: null, tokenId: null };
+const anonymousCaller = { userId: null, tokenId: null };
 
-/** Asks the selection model: a rotation, `provider/model`, or a provider (its first model). */
-function askSelector(node: FakeNode, owner: AutoselectOwner, selector: string, probeRequest: ChatRequest): Promise<ChatResult> | undefined {
+/** Sends the prompt to the selection model, which is a rotation, `provider/model`, or a provider (meaning its first model). */
+function callSelectionModel(node: FakeNode, owner: AutoselectOwner, selector: string, probeRequest: ChatRequest): Promise<ChatResult> | undefined {
   const rotation = owner.rotations.get(selector);
-  if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: probeRequest, caller: nobody });
+  if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: probeRequest, caller: anonymousCaller });
   const slash = selector.indexOf('/');
   const providerId = slash < 0 ? selector : selector.slice(0, slash);
   const frozen = node.config.providers.get(providerId);
@@ -95,8 +95,8 @@ async function select(
   const selector = autoselect.selection_model?.trim();
   if (!selector) return undefined;
   try {
-    const result = await askSelector(node, owner, selector, request);
-    // The release reads answers of its own making only: with an SDK's answer the selection fails.
+    const result = await callSelectionModel(node, owner, selector, request);
+    // The release can only read completions that it built itself (`dict`), so selection fails with an SDK's completion.
     if (result?.kind !== 'dict') return undefined;
     const choices = result.body['choices'];
     const content = textOf(member(member(isList(choices) ? choices[0] : undefined, 'message'), 'content'));
@@ -109,7 +109,7 @@ async function select(
 
 const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
 
-/** The id the selection model names, remembered for an hour; undefined where it named none. */
+/** Lets an autoselect's selection model choose a rotation for the request, and caches the choice for an hour. Undefined if it chose none. */
 export async function selectionFor(
   node: FakeNode,
   owner: AutoselectOwner,
@@ -117,13 +117,13 @@ export async function selectionFor(
   request: ChatRequest,
   failed: readonly string[],
 ): Promise<string | undefined> {
-  const open = autoselect.available_models.map((model) => model.model_id).filter((id) => !failed.includes(id));
-  const key = [md5(contextOf(request)), md5(taskOf(request)), md5(open.sort().join(',')), autoselect.selection_model ?? 'internal'].join(
+  const remaining = autoselect.available_models.map((model) => model.model_id).filter((id) => !failed.includes(id));
+  const key = [md5(contextOf(request)), md5(taskOf(request)), md5(remaining.sort().join(',')), autoselect.selection_model ?? 'internal'].join(
     '|',
   );
-  const known = node.selections.get(key);
-  if (known && known.until > Date.now()) return known.id;
-  const id = await select(node, owner, autoselect, requestOf(node, autoselect, request, failed));
+  const cached = node.selections.get(key);
+  if (cached && cached.until > Date.now()) return cached.id;
+  const id = await select(node, owner, autoselect, selectionRequest(node, autoselect, request, failed));
   if (id) node.selections.set(key, { id, until: Date.now() + selectionTtlMs });
   return id;
 }

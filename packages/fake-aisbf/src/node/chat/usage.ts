@@ -3,7 +3,7 @@ import { type Json, member, numberOf } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { type Caller, type ChatResponse, estimateTokens } from './chat-types.js';
 
-interface Executed {
+interface Execution {
   readonly caller: Caller;
   readonly providerId: string;
   readonly model: string;
@@ -14,22 +14,22 @@ interface Executed {
   readonly kind?: UsageRow['kind'];
 }
 
-function row(done: Executed, tokens: Pick<UsageRow, 'tokens' | 'promptTokens' | 'completionTokens'>, errorType: string | null): UsageRow {
+function toUsageRow(execution: Execution, tokens: Pick<UsageRow, 'tokens' | 'promptTokens' | 'completionTokens'>, errorType: string | null): UsageRow {
   return {
-    ...done.caller,
-    providerId: done.providerId,
-    model: done.model,
+    ...execution.caller,
+    providerId: execution.providerId,
+    model: execution.model,
     ...tokens,
     success: errorType === null,
-    latencyMs: Math.round(performance.now() - done.startedAt),
+    latencyMs: Math.round(performance.now() - execution.startedAt),
     errorType,
-    rotationId: done.rotationId ?? null,
-    autoselectId: done.autoselectId ?? null,
-    kind: done.kind ?? 'execution',
+    rotationId: execution.rotationId ?? null,
+    autoselectId: execution.autoselectId ?? null,
+    kind: execution.kind ?? 'execution',
   };
 }
 
-/** A database that does not take the row must not cost the client its answer. */
+/** Only logs a database failure, so that the client still gets its response. */
 async function record(node: FakeNode, usage: UsageRow): Promise<void> {
   try {
     await node.database.recordUsage(usage);
@@ -38,18 +38,18 @@ async function record(node: FakeNode, usage: UsageRow): Promise<void> {
   }
 }
 
-/** Writes what an executed chat used, by the upstream's own count where it gives one. */
-export function recordResponse(node: FakeNode, done: Executed, result: ChatResponse): Promise<void> {
+/** Stores the token usage of a completed chat, using the provider's count if there is one. */
+export function recordResponse(node: FakeNode, execution: Execution, result: ChatResponse): Promise<void> {
   const usage = result.body['usage'];
   const prompt = numberOf(member(usage, 'prompt_tokens'));
   const completion = numberOf(member(usage, 'completion_tokens'));
   const total = numberOf(member(usage, 'total_tokens'));
-  const tokens = total || estimateTokens(done.messages) + 50;
-  return record(node, row(done, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, null));
+  const tokens = total || estimateTokens(execution.messages) + 50;
+  return record(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, null));
 }
 
-/** Streams and failures are counted by the prompt alone. */
-export function recordEstimate(node: FakeNode, done: Executed, errorType: string | null): Promise<void> {
-  const tokens = estimateTokens(done.messages);
-  return record(node, row(done, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));
+/** Stores the usage of a stream or a failed chat, estimated from the prompt alone. */
+export function recordEstimate(node: FakeNode, execution: Execution, errorType: string | null): Promise<void> {
+  const tokens = estimateTokens(execution.messages);
+  return record(node, toUsageRow(execution, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));
 }

@@ -8,25 +8,25 @@ import { directChat, directStream } from './direct.js';
 import { globalAutoselect, globalProvider, globalRotation, keysText, type RouteCall } from './global-routes.js';
 import { rotationChat } from './rotation.js';
 
-/** Chats on a user's own path: what the database holds for the user, and for users of role admin the global ones. */
+// These handlers serve chats below `/api/u/{username}`: the user's routes from the database and, for admins, the global routes.
 
 const badFormat =
   "Model must be in format 'provider/model', 'rotation/name', 'autoselect/name', 'user-provider/model', 'user-rotation/name', or 'user-autoselect/name'";
 const notForUsers =
   "Model must be in format 'provider/model', 'rotation/name', or 'autoselect/name'. Global configurations are only available to admin users.";
 
-async function ownProvider(call: RouteCall, id: string): Promise<ChatResult> {
+async function userProviderChat(call: RouteCall, id: string): Promise<ChatResult> {
   const { node, request, caller } = call;
   const ownerId = caller.userId;
-  const own = ownerId === null ? new Map() : await node.users.providers(ownerId);
-  if (!own.has(id)) throw new HttpError(400, `User provider '${id}' not found. Available: ${keysText(own)}`);
-  // There is no way to name a model: the upstream is asked for one of the provider's own name.
-  const chat = { node, providerId: id, ownerId, frozen: own.get(id), request: { ...request, model: id }, caller };
+  const providers = ownerId === null ? new Map() : await node.users.providers(ownerId);
+  if (!providers.has(id)) throw new HttpError(400, `User provider '${id}' not found. Available: ${keysText(providers)}`);
+  // The client cannot name a model, so the release sends the provider's id as the model.
+  const chat = { node, providerId: id, ownerId, frozen: providers.get(id), request: { ...request, model: id }, caller };
   return request.stream ? directStream(chat) : directChat(chat);
 }
 
-/** Without a user (authentication off) the "user's" rotations are the global ones. */
-async function ownRotation(call: RouteCall, id: string): Promise<ChatResult> {
+/** With authentication disabled there is no user, and the global rotations are used. */
+async function userRotationChat(call: RouteCall, id: string): Promise<ChatResult> {
   const { node, caller } = call;
   const userId = caller.userId;
   const rotations = userId === null ? node.config.rotations : await node.users.rotations(userId);
@@ -35,7 +35,7 @@ async function ownRotation(call: RouteCall, id: string): Promise<ChatResult> {
   if (userId === null) return globalRotation(call, id);
   const request = { ...call.request, model: id };
   if (node.quirks.has('user-rotation-fails')) {
-    // The cache is looked at before the rotation breaks, and its key knows no user.
+    // The release reads the cache before it hits this bug, and the cache key does not include the user.
     const cached = await readCached(node, request, '');
     if (cached) return { kind: 'dict', body: cached };
     throw new Error("'dict' object has no attribute 'providers'");
@@ -50,7 +50,7 @@ async function ownRotation(call: RouteCall, id: string): Promise<ChatResult> {
   });
 }
 
-async function ownAutoselect({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
+async function userAutoselectChat({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const userId = caller.userId;
   if (userId !== null && node.quirks.has('user-autoselect-fails')) throw new Error("'list' object has no attribute 'keys'");
   const autoselects = userId === null ? new Map() : await node.users.autoselects(userId);
@@ -62,7 +62,7 @@ async function ownAutoselect({ node, request, caller }: RouteCall, id: string): 
   return autoselectChat({ node, autoselectId: id, autoselect, owner, request: { ...request, model: id }, caller });
 }
 
-/** Three segments mean something of another user's on the market, where nothing is ever for sale here. */
+/** A model with 3 segments refers to another user's offer on AISBF's marketplace, which is always empty in the fake. */
 function refuseMarket(model: string, username: string): void {
   const segments = model.split('/');
   if (segments.length >= 3 && segments[0] !== username) throw new HttpError(404, `User '${segments[0]}' not found`);
@@ -76,9 +76,9 @@ export async function userChat(call: RouteCall, session: Session, username: stri
   const parts = splitModel(node, model);
   if (parts === undefined) throw new HttpError(400, badFormat);
   const [kind, rest] = parts;
-  if (kind === 'user-autoselect') return ownAutoselect(call, rest);
-  if (kind === 'user-rotation') return ownRotation(call, rest);
-  if (kind === 'user-provider') return ownProvider(call, rest);
+  if (kind === 'user-autoselect') return userAutoselectChat(call, rest);
+  if (kind === 'user-rotation') return userRotationChat(call, rest);
+  if (kind === 'user-provider') return userProviderChat(call, rest);
   if (!session.isAdmin) throw new HttpError(400, notForUsers);
   if (kind === 'autoselect') return globalAutoselect(call, rest);
   if (kind === 'rotation') return globalRotation(call, rest);

@@ -19,7 +19,7 @@ function parseObject(text: string): JsonObject | undefined {
   }
 }
 
-/** Before each chat the release asks for the tags and wants any JSON object back, whatever the status. */
+/** Before each chat, the release requests `/api/tags` and accepts any JSON object, whatever the status. */
 async function checkConnection({ node, id, config }: ProviderParts): Promise<void> {
   try {
     const response = await node.upstream.ask({ provider: id, method: 'GET', url: `${config.endpoint}/api/tags`, timeoutMs: 10_000 });
@@ -37,20 +37,20 @@ const promptOf = (request: ChatRequest): string =>
     })
     .join('\n\n');
 
-/** The words of the release's HTTP library for an error status. */
+/** Returns the error that the release's HTTP library raises for an error status. */
 function statusError(status: number, url: string): UpstreamError {
   const kind = status < 500 ? 'Client error' : 'Server error';
   const help = `For more information check: https://developer.mozilla.org/en-US/docs/Web/HTTP/Status/${status}`;
   return new UpstreamError(`${kind} '${status} ${STATUS_CODES[status] ?? ''}' for url '${url}'\n${help}`, status);
 }
 
-/** An upstream that limits its rate is left alone for as long as it says (seconds), a minute where it does not. */
+/** Returns the cooldown after a 429, in seconds: the Retry-After header, or 60 without one. */
 function retryAfter(response: Pick<UpstreamResponse, 'header'>): number {
   const seconds = Number(response.header('retry-after'));
   return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, 86_400) : 60;
 }
 
-/** One JSON object, or the last of several lines that are. */
+/** Parses the body as one JSON object, or else returns the last line that is a JSON object. */
 function readGenerated(text: string): JsonObject {
   const whole = parseObject(text);
   if (whole) return whole;
@@ -59,7 +59,7 @@ function readGenerated(text: string): JsonObject {
   return last;
 }
 
-function generate(parts: ProviderParts, request: ChatRequest, stream: boolean) {
+function generateCall(parts: ProviderParts, request: ChatRequest, stream: boolean) {
   const { config } = parts;
   const options = {
     temperature: request.temperature ?? 1,
@@ -75,7 +75,7 @@ function generate(parts: ProviderParts, request: ChatRequest, stream: boolean) {
   } as const;
 }
 
-async function counted<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
+async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
   try {
     if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
     return await work();
@@ -85,11 +85,11 @@ async function counted<T>(parts: ProviderParts, work: () => Promise<T>): Promise
   }
 }
 
-/** A completion of AISBF's own making: model `provider/model`, id of the model and the second. */
+/** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as released AISBF does. */
 export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
-  return counted(parts, async () => {
+  return countingFailures(parts, async () => {
     await checkConnection(parts);
-    const call = generate(parts, request, false);
+    const call = generateCall(parts, request, false);
     const response = await parts.node.upstream.ask(call);
     if (response.status === 429) await parts.state.disableFor(retryAfter(response));
     if (response.status >= 400) throw statusError(response.status, call.url);
@@ -109,11 +109,11 @@ export function ollamaChat(parts: ProviderParts, request: ChatRequest): Promise<
   });
 }
 
-/** As shipped the stream dies of an unknown name before anything is asked; as designed it is a stream of chunks. */
+/** Streams a chat from an Ollama provider. Releases with the quirk `ollama-streams-harm` raise a NameError before they send the prompt. */
 export async function* ollamaStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
-  const call = await counted(parts, async () => {
+  const call = await countingFailures(parts, async () => {
     await checkConnection(parts);
-    return generate(parts, request, true);
+    return generateCall(parts, request, true);
   });
   if (parts.node.quirks.has('ollama-streams-harm')) throw new Error("name 'logging' is not defined");
   const response = await parts.node.upstream.open(call);

@@ -2,7 +2,7 @@ import type { ProviderConfig } from '../config.js';
 import type { FakeNode } from '../node.js';
 import type { ProviderState } from '../provider-state.js';
 
-/** What providers need of their surroundings. */
+/** The context that the Ollama and SDK clients need to call one provider. */
 export interface ProviderParts {
   readonly node: FakeNode;
   readonly id: string;

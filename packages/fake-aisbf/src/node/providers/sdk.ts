@@ -7,7 +7,7 @@ import { UpstreamError } from '../upstream-error.js';
 import type { ProviderParts } from './parts.js';
 import { sdkDump } from './sdk-dump.js';
 
-/** Providers that a released node asks with the OpenAI SDK: kilo, and by their types openai and coderai. */
+// This file imitates how a released node calls providers through the OpenAI SDK: the types kilo, openai and coderai.
 
 const timeoutMs = 600_000;
 const maxRetries = 2;
@@ -25,9 +25,9 @@ function chatCall(parts: ProviderParts, request: ChatRequest, stream: boolean): 
       messages: request.messages,
       temperature: request.temperature,
       stream,
-      ...(request.maxTokens === undefined || request.maxTokens === null ? {} : { max_tokens: request.maxTokens }),
-      ...(request.tools === undefined || request.tools === null ? {} : { tools: request.tools }),
-      ...(request.toolChoice === undefined || request.toolChoice === null ? {} : { tool_choice: request.toolChoice }),
+      max_tokens: request.maxTokens ?? undefined,
+      tools: request.tools ?? undefined,
+      tool_choice: request.toolChoice ?? undefined,
     },
     timeoutMs,
   };
@@ -41,7 +41,7 @@ function parse(text: string): Json | undefined {
   }
 }
 
-/** `error.message`, where the upstream says one. */
+/** Returns the message from a provider's error body, or '' if it has none. */
 function errorMessage(text: string): string {
   const body = parse(text);
   return textOf(member(member(body, 'error') ?? body, 'message'));
@@ -49,15 +49,15 @@ function errorMessage(text: string): string {
 
 const isRetried = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
 
-/** Milliseconds: what the upstream asks for up to a minute, else half a second, doubled each time. */
-function backoff(response: UpstreamResponse | undefined, attempt: number): number {
-  const asked = Number(response?.header('retry-after'));
-  if (asked > 0 && asked <= 60) return asked * 1000;
+/** Returns the provider's Retry-After if it is at most a minute. Otherwise the delay starts at 500 ms and doubles, with jitter. */
+function backoffMs(response: UpstreamResponse | undefined, attempt: number): number {
+  const retryAfterSeconds = Number(response?.header('retry-after'));
+  if (retryAfterSeconds > 0 && retryAfterSeconds <= 60) return retryAfterSeconds * 1000;
   return 500 * 2 ** attempt * (1 - 0.25 * Math.random());
 }
 
-/** The SDK asks up to three times before it gives up. */
-async function askWithRetries(parts: ProviderParts, call: UpstreamCall): Promise<UpstreamResponse> {
+/** The SDK makes up to 3 attempts. */
+async function sendWithRetries(parts: ProviderParts, call: UpstreamCall): Promise<UpstreamResponse> {
   for (let attempt = 0; ; attempt += 1) {
     const last = attempt === maxRetries;
     let response: UpstreamResponse | undefined;
@@ -68,11 +68,11 @@ async function askWithRetries(parts: ProviderParts, call: UpstreamCall): Promise
       const timedOut = cause instanceof UpstreamError && cause.message === 'Request timed out.';
       if (last) throw new UpstreamError(timedOut ? 'Request timed out.' : 'Connection error.', undefined, { cause });
     }
-    await parts.node.upstream.pause(backoff(response, attempt));
+    await parts.node.upstream.pause(backoffMs(response, attempt));
   }
 }
 
-async function counted<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
+async function countingFailures<T>(parts: ProviderParts, work: () => Promise<T>): Promise<T> {
   if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
   try {
     return await work();
@@ -82,11 +82,11 @@ async function counted<T>(parts: ProviderParts, work: () => Promise<T>): Promise
   }
 }
 
-/** The upstream's own completion, with the fields the SDK knows filled with null where the upstream left them out. */
+/** Sends a chat and returns the provider's completion. Fields that the SDK knows and the provider omitted are null. */
 export function sdkChat(parts: ProviderParts, request: ChatRequest): Promise<ChatResponse> {
-  const ask = (): Promise<UpstreamResponse> => askWithRetries(parts, chatCall(parts, request, false));
-  return counted(parts, async () => {
-    const response = await (parts.node.quirks.has('upstream-blocks-node') ? parts.node.gate.hold(ask) : ask());
+  const send = (): Promise<UpstreamResponse> => sendWithRetries(parts, chatCall(parts, request, false));
+  return countingFailures(parts, async () => {
+    const response = await (parts.node.quirks.has('upstream-blocks-node') ? parts.node.gate.hold(send) : send());
     if (response.status >= 400) {
       const message = errorMessage(response.text);
       throw new UpstreamError(`Error code: ${response.status}${message ? ` - ${message}` : ''}`, response.status);
@@ -112,18 +112,18 @@ async function openStream(parts: ProviderParts, request: ChatRequest) {
   throw new UpstreamError(`Kilo API streaming error (${response.status}): ${message}`);
 }
 
-const ends = (chunk: JsonObject): boolean => {
+const hasFinishReason = (chunk: JsonObject): boolean => {
   const choices = chunk['choices'];
   return Array.isArray(choices) && choices.some((choice) => isObject(choice) && (choice['finish_reason'] ?? null) !== null);
 };
 
 /**
- * Passes the upstream's chunks on, written anew; what is no chunk is left out. A stream that just ends counts as a success. As released, all
- * types but kilo lose the chunk that ends the text, and `[DONE]`.
+ * Forwards the provider's chunks, serialised again, and drops all other lines. A stream that ends early counts as a success.
+ * With the quirk `sdk-streams-cut`, all types except kilo lose the final chunk and `[DONE]`.
  */
 export async function* sdkStream(parts: ProviderParts, request: ChatRequest): AsyncGenerator<string> {
   const isCut = parts.node.quirks.has('sdk-streams-cut') && !parts.config.type.startsWith('kilo');
-  const response = await counted(parts, () => openStream(parts, request));
+  const response = await countingFailures(parts, () => openStream(parts, request));
   for await (const line of lines(response.body)) {
     if (!line.startsWith('data: ')) continue;
     const data = line.slice('data: '.length);
@@ -132,7 +132,7 @@ export async function* sdkStream(parts: ProviderParts, request: ChatRequest): As
       break;
     }
     const chunk = parse(data);
-    if (isObject(chunk) && !(isCut && ends(chunk))) yield `data: ${dumps(chunk, { ensureAscii: false })}\n\n`;
+    if (isObject(chunk) && !(isCut && hasFinishReason(chunk))) yield `data: ${dumps(chunk, { ensureAscii: false })}\n\n`;
   }
   await parts.state.recordSuccess();
 }

@@ -3,16 +3,16 @@ import type { Alert } from '../alert-schema.js';
 import type { SentAlert } from '../sent-alert.js';
 
 interface ChannelContext extends SendContext {
-  /** Reports that an accepted message did not reach everybody. */
+  /** Reports that an accepted message did not reach every recipient. */
   warn(sentence: string): void;
 }
 
-/** A way to notify people, or their tools. */
+/** A notification channel, such as Slack or email. */
 export interface Channel {
-  /** As the cluster file calls it. */
+  /** The channel's key under `notify:` in the cluster file. */
   readonly name: string;
   /**
-   * Makes one attempt, and ends it when the context's signal aborts.
+   * Makes one attempt to send the alert, and aborts it when the context's signal does.
    * @param previous the last message about the same finding
    * @throws {ServiceError} if it was not accepted
    */

@@ -6,14 +6,14 @@ import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
 /**
- * A text for Slack, sent with `mrkdwn: false`: three signs are read as markup all the same, and so begin links and mentions
+ * Escapes a text for Slack. Even with `mrkdwn: false`, Slack treats these 3 characters as markup for links and mentions
  * (https://docs.slack.dev/messaging/formatting-message-text#escaping).
  */
 export const slackText = (text: string): string =>
   terminalText(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /**
- * A text in an adaptive card. A `TextBlock` would read Markdown in it, and has no escape; a `TextRun` shows it as it is
+ * Wraps a text for an adaptive card. It uses a `TextRun`, which shows text literally; a `TextBlock` parses Markdown and has no escaping
  * (https://adaptivecards.io/explorer/TextRun.html).
  */
 export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {}) => ({
@@ -21,7 +21,7 @@ export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {
   inlines: [{ type: 'TextRun', text: terminalText(text), ...style }],
 });
 
-/** An incoming webhook of Slack. */
+/** Sends alerts to an incoming webhook of Slack. */
 export const slack = (url: Secret): Channel => ({
   name: 'slack',
   send: (alert, context) =>
@@ -29,7 +29,7 @@ export const slack = (url: Secret): Channel => ({
 });
 
 /**
- * A message may have 28 KB: five lines of this length, at three bytes a character
+ * Teams limits a message to 28 KB, which fits 5 lines of this length at 3 bytes per character
  * (https://learn.microsoft.com/en-us/microsoftteams/platform/webhooks-and-connectors/how-to/add-incoming-webhook).
  */
 const MAX_CARD_LINE_LENGTH = 1_700;
@@ -44,7 +44,7 @@ const cardOf = (alert: Alert) => ({
   ],
 });
 
-/** A webhook of a Teams workflow, which takes an adaptive card. */
+/** Sends alerts as adaptive cards to the webhook of a Teams workflow. */
 export const teams = (url: Secret): Channel => ({
   name: 'teams',
   send: (alert, context) => {

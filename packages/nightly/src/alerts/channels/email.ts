@@ -6,14 +6,14 @@ import { causeOf, ServiceError } from 'aisbf-check/runs';
 import { detailsOf, titleOf } from '../alert.js';
 import type { Channel } from './channel.js';
 
-/** A text for a header: one line, as a line break would begin the next header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */
+/** Reduces a text to one line, because a line break would start another mail header (https://www.rfc-editor.org/rfc/rfc5322#section-2.2). */
 export const mailHeader = (text: string): string => terminalText(text).replace(/\s+/g, ' ').trim();
 
 type Email = NonNullable<NonNullable<Cluster['notify']>['email']>;
 
 /**
- * Nodemailer limits each step but not the whole, and cannot abort a mail. So the connection is ours, and closes with the signal. The default ports
- * are its own (https://nodemailer.com/extras/smtp-connection/, "Options reference").
+ * Nodemailer has a timeout for each step but no overall one, and cannot abort a mail. We therefore open the socket ourselves, and the signal
+ * closes it. The default ports are Nodemailer's (https://nodemailer.com/extras/smtp-connection/, "Options reference").
  */
 async function transportTo(url: string, signal: AbortSignal) {
   const { createTransport } = await import('nodemailer');
@@ -29,9 +29,9 @@ async function transportTo(url: string, signal: AbortSignal) {
 }
 
 /** SMTP's 4xx is temporary, its 5xx permanent (RFC 5321, 4.2.1 "Reply Code Severities and Theory"). */
-function refusal(cause: unknown): ServiceError {
+function toServiceError(cause: unknown): ServiceError {
   const status = cause instanceof Error && 'responseCode' in cause ? Number(cause.responseCode) : undefined;
-  // Without a status it ends the channel's delivery: a failed login for each message could lock the account.
+  // An error without a status stops all deliveries on this channel. A failed login for each message could lock the account.
   if (cause instanceof Error && 'code' in cause && cause.code === 'EAUTH')
     return new ServiceError(causeOf(cause), { cause, isTemporary: status !== undefined && status < 500 });
   return new ServiceError(
@@ -40,7 +40,7 @@ function refusal(cause: unknown): ServiceError {
   );
 }
 
-/** A mail for each alert. */
+/** Sends one email for each alert. */
 export const email = ({ smtp, from, to }: Email): Channel => ({
   name: 'email',
   async send(alert, { signal: limit, warn }) {
@@ -52,11 +52,11 @@ export const email = ({ smtp, from, to }: Email): Channel => ({
     try {
       signal.throwIfAborted();
       const { rejected } = await Promise.race([transport.sendMail(mail), once(signal, 'abort').then(() => Promise.reject(signal.reason))]);
-      // One accepted recipient is a success to Nodemailer.
+      // Nodemailer reports success as long as one recipient was accepted.
       for (const address of rejected)
         warn(`Failed to send mail to ${address}: the mail server rejected this recipient. Please check notify.email.to.`);
     } catch (cause) {
-      throw limit.aborted ? new ServiceError('no response from the mail server (timed out)', { cause }) : refusal(cause);
+      throw limit.aborted ? new ServiceError('no response from the mail server (timed out)', { cause }) : toServiceError(cause);
     } finally {
       transport.close();
       finished.abort();

@@ -7,13 +7,13 @@ export type Github = NonNullable<NonNullable<Cluster['notify']>['github']>;
 
 const LABEL = 'aisbf-check';
 const PAGE_SIZE = 100;
-/** Of a list that is not filtered: a repository may have thousands of issues. */
+/** An unfiltered list is capped, because a repository may have thousands of issues. */
 const MAX_UNFILTERED_PAGES = 3;
 
 /** Octokit wraps what its `fetch` throws. */
 export const unwrapped = (error: unknown): unknown => (error instanceof Error && error.cause instanceof ServiceError ? error.cause : error);
 
-/** The issues of a repository. Each list is read once. */
+/** Returns a client for the issues of a GitHub repository. It fetches each list of issues only once. */
 export function issuesOf({ repository, token, api }: Github, context: SendContext) {
   const [owner = '', repo = ''] = repository.split('/');
   const fetch = async (url: string, init: ServiceRequest) =>
@@ -28,7 +28,7 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
     return issues.filter((issue) => issue.pull_request === undefined);
   }
 
-  /** Undefined for the token of an app or a job, which is no user. */
+  /** Returns the name of the token's user, or undefined for the token of an app or a workflow job. */
   async function login(): Promise<string | undefined> {
     try {
       return (await send('GET /user')).data.login;
@@ -41,7 +41,7 @@ export function issuesOf({ repository, token, api }: Github, context: SendContex
 
   const labelled = once(() => list({ labels: LABEL }));
   // GitHub silently drops the labels of a user without push access (https://docs.github.com/en/rest/issues/issues#create-an-issue).
-  // The author tells our issue from a copy of its text that someone else posted.
+  // Filtering by author distinguishes our issue from a copy of its text that someone else posted.
   const authored = once(async () => {
     const creator = await login();
     return creator === undefined ? (await list({}, MAX_UNFILTERED_PAGES)).filter(({ user }) => user?.type !== 'User') : list({ creator });

@@ -10,21 +10,21 @@ import { shorten } from './shorten.js';
 const MAX_TITLE_LENGTH = 256;
 const MAX_LINE_LENGTH = 4_000;
 
-/** Tells the issue of a finding from all others. Not shown. */
-const markOf = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-check ${encodeURIComponent(`${cluster}/${fingerprint}`)} -->`;
+/** Returns the hidden marker by which the issue of a finding is found again. */
+const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-check ${encodeURIComponent(`${cluster}/${fingerprint}`)} -->`;
 
-/** The command stays as it is, to be copied. */
+/** Formats an alert as Markdown. The next command goes into a code block unchanged, so that it can be copied. */
 function textOf(alert: Alert): string {
-  const { next, ...said } = alert;
-  const lines = [titleOf(alert), ...detailsOf(said)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
+  const { next, ...withoutCommand } = alert;
+  const lines = [titleOf(alert), ...detailsOf(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
   return `${[...lines, ...(next === undefined ? [] : ['Next:', markdownCode(next, 'sh')])].join('\n\n')}\n`;
 }
 
 async function update(issues: Issues, alert: Alert): Promise<void> {
-  const issue = await issues.find(markOf(alert));
+  const issue = await issues.find(issueMarker(alert));
   const state = alert.kind === 'resolved' ? 'closed' : 'open';
   if (issue === undefined) {
-    if (state === 'open') await issues.create(shorten(alert.title, MAX_TITLE_LENGTH), `${textOf(alert)}\n${markOf(alert)}`);
+    if (state === 'open') await issues.create(shorten(alert.title, MAX_TITLE_LENGTH), `${textOf(alert)}\n${issueMarker(alert)}`);
     return;
   }
   await issues.comment(issue.number, textOf(alert));
@@ -37,7 +37,7 @@ function withAdvice(error: unknown, repository: string): unknown {
   return new ServiceError(error.message, { ...error.failure, cause: error, advice });
 }
 
-/** One issue for each finding: opened once, commented on changes, closed when it is resolved, and opened again. */
+/** Keeps one GitHub issue for each finding: it comments on changes, closes the issue when the finding is resolved, and reopens it if it returns. */
 export function github(settings: Github): Channel {
   let issues: Issues | undefined;
   return {
@@ -47,7 +47,7 @@ export function github(settings: Github): Channel {
       try {
         await update(issues, alert);
       } catch (error) {
-        // The issue may have been created all the same: the next attempt reads the lists again.
+        // The issue may have been created despite the error, so the next attempt must fetch the lists again.
         issues = undefined;
         throw withAdvice(unwrapped(error), settings.repository);
       }

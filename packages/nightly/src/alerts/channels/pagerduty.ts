@@ -5,18 +5,18 @@ import type { Alert } from '../alert-schema.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
-// Sections are those of https://github.com/PagerDuty/developer-docs, docs/events-API-v2.
+// Quoted section names refer to https://github.com/PagerDuty/developer-docs, docs/events-API-v2.
 
-/** "Send an Alert Event", "Parameters". */
+/** These two limits are in "Send an Alert Event", "Parameters". */
 const MAX_KEY_LENGTH = 255;
 const MAX_SUMMARY_LENGTH = 1024;
 /** An event may have 512 KB ("Overview", "Size Limits"). */
 const MAX_LINE_LENGTH = 20_000;
 
-/** What a finding can rise to. */
+/** The severities to which a finding can escalate. */
 const HIGHER_SEVERITIES = ['error', 'critical'] as const;
 
-/** A key that fits stays as it is, so it still resolves what earlier versions opened. */
+/** Hashes the key only if it is too long, so that alerts opened by earlier versions can still be resolved. */
 function dedupKey({ cluster, fingerprint }: Alert, risenTo?: Alert['severity']): string {
   const key = `${cluster}/${fingerprint}${risenTo === undefined ? '' : ` (now ${risenTo})`}`;
   return [...key].length <= MAX_KEY_LENGTH ? key : `${shorten(key, 60)} ${createHash('sha256').update(key).digest('hex')}`;
@@ -47,8 +47,8 @@ export const pagerduty = ({ routingKey, url }: NonNullable<NonNullable<Cluster['
         event_action: 'trigger',
         payload: payloadOf(alert),
       });
-    // Only the last message is known. To resolve a key without an open alert does nothing ("Alert De-Duplication").
-    // The first alert comes last: if a request fails, the history takes it for open, and would not page when the finding returns.
+    // We know only the last message, so we resolve every possible key; one without an open alert is ignored ("Alert De-Duplication").
+    // The original key comes last: after a failed request the history still considers it open, and would not page if the finding returned.
     for (const risenTo of [...(previous?.kind === 'new' ? [] : HIGHER_SEVERITIES), undefined])
       await enqueue(dedupKey(alert, risenTo), { event_action: 'resolve' });
   },

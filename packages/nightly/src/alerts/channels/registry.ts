@@ -6,7 +6,7 @@ import { github } from './github.js';
 import { pagerduty } from './pagerduty.js';
 import { webhook } from './webhook.js';
 
-/** Every channel that a cluster file declares. */
+/** Returns the notification channels that are configured under `notify:`. */
 export function channelsOf(notify: NonNullable<Cluster['notify']>): readonly Channel[] {
   return [
     ...(notify.slack === undefined ? [] : [slack(notify.slack)]),

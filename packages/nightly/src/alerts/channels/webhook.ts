@@ -4,7 +4,7 @@ import { type Channel, postJson } from './channel.js';
 
 type Notify = NonNullable<Cluster['notify']>;
 
-/** JSON for a program of your own; `x-aisbf-check-signature` is the HMAC-SHA256 of the body, as GitHub signs its webhooks. */
+/** Posts each alert as JSON to the user's URL. `x-aisbf-check-signature` is the HMAC-SHA256 of the body, as in GitHub's webhooks. */
 export const webhook = ({ url, key }: NonNullable<Notify['webhook']>): Channel => ({
   name: 'webhook',
   send: (alert, context) => {
