@@ -156,7 +156,7 @@ describe('configuration', () => {
       await expect(startFakeAisbf({ home })).rejects.toThrow(
         /^Failed to read the configuration in .*providers\.real\.name.*Please repair it\.$/s,
       );
-      await expect(startFakeAisbf({ home, models: ['rotation/one'] })).rejects.toThrow('Please give only one of the two.');
+      await expect(startFakeAisbf({ home, models: ['rotation/one'] })).rejects.toThrow('Please set either home or models.');
     } finally {
       await rm(home, { recursive: true, force: true });
     }

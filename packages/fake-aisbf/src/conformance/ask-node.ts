@@ -71,7 +71,12 @@ export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
   });
   const text = redactTokens(node, await body.text());
   const location = first(headers['location']);
-  return { status: statusCode, text, json: tryParseJson(text), ...(location === undefined ? {} : { location: redactTokens(node, location) }) };
+  return {
+    status: statusCode,
+    text,
+    json: tryParseJson(text),
+    ...(location === undefined ? {} : { location: redactTokens(node, location) }),
+  };
 }
 
 /**

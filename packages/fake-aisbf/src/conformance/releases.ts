@@ -22,5 +22,7 @@ export const knownReleases = (): readonly Release[] =>
     [
       { release, repaired: false, seen },
       { release, repaired: true, seen: seenRepaired },
-    ].flatMap(({ seen: recorded, ...variant }) => (recorded === undefined ? [] : [{ name: releaseName(variant), ...variant, ...recorded }])),
+    ].flatMap(({ seen: recorded, ...variant }) =>
+      recorded === undefined ? [] : [{ name: releaseName(variant), ...variant, ...recorded }],
+    ),
   );

@@ -47,7 +47,10 @@ export async function look(
   const sights: Sight[] = [];
   let consecutiveFailures = 0;
   for (const behaviour of behaviours) {
-    const sight = consecutiveFailures < MAX_CONSECUTIVE_FAILURES ? await observe(node, behaviour) : gapOf(behaviour, 'given-up', 'skipped: the node no longer responds');
+    const sight =
+      consecutiveFailures < MAX_CONSECUTIVE_FAILURES
+        ? await observe(node, behaviour)
+        : gapOf(behaviour, 'given-up', 'skipped: the node no longer responds');
     if (sight.gap === 'no-answer') consecutiveFailures += 1;
     else if (sight.seen !== undefined) consecutiveFailures = 0;
     sights.push(sight);
@@ -66,7 +69,9 @@ async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
     // None of these requests reaches a provider, so a 429 means that we are being rate-limited.
     if (reply.status === 429) return gapOf(behaviour, 'limited', 'it rate-limits requests (429)');
     const shown = behaviour.show(reply);
-    return shown === undefined ? gapOf(behaviour, 'none-here', 'the node has nothing configured to test it with') : { ...identify(behaviour), seen: shown };
+    return shown === undefined
+      ? gapOf(behaviour, 'none-here', 'the node has nothing configured to test it with')
+      : { ...identify(behaviour), seen: shown };
   } catch (error) {
     return gapOf(behaviour, 'no-answer', error instanceof Error ? error.message : String(error));
   }

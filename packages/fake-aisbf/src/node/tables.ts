@@ -102,7 +102,14 @@ const userApiTokens: Table = {
 /** user_providers, user_rotations and user_autoselects differ in one name only. */
 const userConfig = (table: string, key: string): Table => ({
   name: table,
-  columns: [id, requiredInt('user_id'), varchar(key, true), { name: 'config', kind: 'text', notNull: true }, now('created_at'), now('updated_at')],
+  columns: [
+    id,
+    requiredInt('user_id'),
+    varchar(key, true),
+    { name: 'config', kind: 'text', notNull: true },
+    now('created_at'),
+    now('updated_at'),
+  ],
   unique: [['user_id', key]],
   references: { user_id: 'users' },
 });

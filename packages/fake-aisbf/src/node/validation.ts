@@ -22,7 +22,12 @@ const notText = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => (
   msg: 'Input should be a valid string',
   input,
 });
-const notList = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => ({ type: 'list_type', loc, msg: 'Input should be a valid list', input });
+const notList = (loc: ValidationIssue['loc'], input: Json): ValidationIssue => ({
+  type: 'list_type',
+  loc,
+  msg: 'Input should be a valid list',
+  input,
+});
 
 function checkString(object: JsonObject, key: string, loc: ValidationIssue['loc']): ValidationIssue[] {
   const value = object[key];

@@ -38,7 +38,8 @@ function hosted(id: string): Hosted {
 /** After the node is closed, calls never settle. An error would make the node fail over to another provider. */
 const never = <T>(): Promise<T> => new Promise(() => undefined);
 
-const connectionLostError = (cause: unknown) => new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
+const connectionLostError = (cause: unknown) =>
+  new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
 
 function streamOf(response: Response): UpstreamStream {
   return {

@@ -28,7 +28,8 @@ export async function notifyOfChanges({ cluster, subject, found, failOn }: Lates
   const findings = new Map(found.map((finding) => [fingerprintOf(finding), finding]));
   const unwaivedIds = new Set(found.flatMap(({ id, waived }) => (waived === null ? [id] : [])));
   const episodes = episodesOf(store.runs(name, '')).filter(
-    ({ severity, fingerprint }) => (severity !== 'warning' || failOn === 'warning') && !unwaivedIds.has(expiredWaiverTarget(fingerprint) ?? ''),
+    ({ severity, fingerprint }) =>
+      (severity !== 'warning' || failOn === 'warning') && !unwaivedIds.has(expiredWaiverTarget(fingerprint) ?? ''),
   );
   const { remindAfterHours } = notify;
   const dueFor: DueFor = (sent) => dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings });

@@ -2,30 +2,30 @@ import type { Allowance } from 'aisbf-check';
 import type { TestDataEvent } from 'aisbf-check/commands';
 import type { ClusterRun } from './cluster-outcome.js';
 
-/** What the process of one cluster is told. */
+/** The message that makes a child process run the checks of one cluster of a fleet. */
 export interface ClusterJob {
   readonly file: string;
   readonly name: string;
-  /** In place of what the file allows. */
-  readonly only?: readonly Allowance[];
-  /** Added to what the file allows. */
-  readonly allow?: readonly Allowance[];
-  readonly check?: readonly string[];
-  readonly skip?: readonly string[];
-  /** As `--proxy` has it. */
-  readonly proxy?: string;
-  readonly record?: string;
+  /** Replaces the permissions of the cluster file. */
+  readonly only?: readonly Allowance[] | undefined;
+  /** Adds to the permissions of the cluster file. */
+  readonly allow?: readonly Allowance[] | undefined;
+  readonly check?: readonly string[] | undefined;
+  readonly skip?: readonly string[] | undefined;
+  /** The value of `--proxy`. */
+  readonly proxy?: string | undefined;
+  readonly record?: string | undefined;
   readonly failOn: 'error' | 'warning';
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** ISO 8601. */
   readonly now: string;
 }
 
-/** What it says in the end. */
+/** The child process's final message. */
 export type ClusterAnswer = { readonly run: ClusterRun } | { readonly failure: string };
 
 /** The process also reports its test data as it goes, so that the main process can print what stays behind. */
 export type ClusterMessage = ClusterAnswer | { readonly testData: TestDataEvent };
 
-/** Ends a run early: what was put in is taken out again, and what was seen is judged. */
+/** This message ends a run early. The child process cleans up its test data and evaluates the results so far. */
 export const END = 'end';

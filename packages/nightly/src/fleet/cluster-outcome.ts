@@ -1,21 +1,21 @@
 import type { Document } from 'aisbf-check';
 import type { RunSummary } from '../history/run-summary.js';
 
-/** What came of one cluster of a fleet. */
+/** The result of one cluster of a fleet. */
 export interface ClusterOutcome {
   readonly cluster: string;
-  /** Those of the fleet file, its environment, and the release that its nodes run. */
+  /** The labels from the fleet file, plus the cluster's environment and AISBF release. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Absent: it could not be run. */
+  /** Absent if the cluster could not be run. */
   readonly run?: ClusterRun;
   /** Why it could not be run. */
   readonly failure?: string;
 }
 
-/** A run that came to a result. */
+/** A run that produced a result. */
 export interface ClusterRun {
   readonly document: Document;
   readonly summary: RunSummary;
-  /** Of the nodes; absent: none said. */
-  readonly release?: string;
+  /** The AISBF release of the nodes, or undefined if none reported it. */
+  readonly release?: string | undefined;
 }

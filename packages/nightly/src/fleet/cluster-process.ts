@@ -4,26 +4,31 @@ import { plannedTimeout, select } from 'aisbf-check/runs';
 import { summaryOf } from '../history/run-summary.js';
 import { type ClusterAnswer, type ClusterJob, type ClusterMessage, END } from './cluster-job.js';
 
-/** The process of one cluster of a fleet: what goes wrong in it stays there, and it never waits for the judging of others while it measures. */
+// This program runs one cluster of a fleet. A separate process isolates crashes, and keeps the evaluation of other clusters from distorting its timings.
 
-const ending = new AbortController();
-const end = (): void => ending.abort('interrupted');
+const interruption = new AbortController();
+const end = (): void => interruption.abort('interrupted');
 
 /** The callback also receives the error of a closed channel, which would otherwise crash the process before it has cleaned up. */
 const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
 
-async function answerTo(job: ClusterJob): Promise<ClusterAnswer> {
+async function runJob(job: ClusterJob): Promise<ClusterAnswer> {
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
   const cluster = { ...declared, name: job.name, ...(job.only === undefined ? {} : { allow: job.only }) };
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
-    ...{ cluster, ...selected, record: job.record, failOn: job.failOn, now: new Date(job.now), signal: ending.signal },
+    cluster,
+    ...selected,
+    record: job.record,
+    failOn: job.failOn,
+    now: new Date(job.now),
+    signal: interruption.signal,
     onTestData: (testData) => send({ testData }),
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;
   const release = view.record.decided?.release;
-  return { run: { document, summary: summaryOf(assessment, checks), ...(release === undefined ? {} : { release }) } };
+  return { run: { document, summary: summaryOf(assessment, checks), release } };
 }
 
 // A signal can reach the whole process group. Only the main process forces an exit, and this one cleans up even then.
@@ -31,7 +36,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end);
 process.on('disconnect', end);
 process.on('message', (message: ClusterJob | typeof END) => {
   if (message === END) return end();
-  answerTo(message)
+  runJob(message)
     .catch((error: unknown): ClusterAnswer => ({ failure: messageOf(error) }))
     .then((answer) => send(answer, () => process.connected && process.disconnect()));
 });

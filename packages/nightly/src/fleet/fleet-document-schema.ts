@@ -6,16 +6,18 @@ const severity = z.enum(['critical', 'error', 'warning']);
 
 const cluster = z.looseObject({
   cluster: z.string().describe('Its name.'),
-  labels: z.record(z.string(), z.string()).describe('Those of the fleet file, with environment and release.'),
-  verdict: z.enum(['pass', 'warn', 'fail', 'unknown', 'not-run']).describe('As of aisbf-check diagnose; not-run: it could not be run.'),
+  labels: z.record(z.string(), z.string()).describe('The labels of the fleet file, plus environment and release.'),
+  verdict: z
+    .enum(['pass', 'warn', 'fail', 'unknown', 'not-run'])
+    .describe('As in aisbf-check diagnose, or not-run if it could not be run.'),
   reason: z.string().nullable().describe('Why it was not run, or is inconclusive.'),
-  causes: z.array(count).describe('Places of its causes in `causes`.'),
+  causes: z.array(count).describe('Indexes of its causes in `causes`.'),
   at: z.string().nullable().describe('When its run began.'),
   record: z.string().nullable().describe('Path of its run record.'),
 });
 
 const correlation = z.looseObject({
-  labels: z.array(z.string()).describe('Such as `region eu`; of several, a cluster has all.'),
+  labels: z.array(z.string()).describe('Such as `region eu`. If there are several, a cluster must have all.'),
   alternatives: z.array(z.array(z.string())).describe('Labels that the same clusters have.'),
   inside: counts.describe('Clusters with these labels.'),
   outside: counts.describe('All others.'),
@@ -35,7 +37,7 @@ const cause = z.looseObject({
   next: z.string().describe('The next command, for the first of the clusters.'),
 });
 
-/** What `fleet --json` prints. Loose: later versions may add fields, never change one. */
+/** The document that `fleet --json` prints. The schema is loose, because later versions may add fields, but never change one. */
 export const fleetDocumentSchema = z
   .looseObject({
     version: z.literal(1),
@@ -45,14 +47,18 @@ export const fleetDocumentSchema = z
       .union([z.literal(0), z.literal(1), z.literal(2)])
       .describe('1: a cluster fails; else 2: one is inconclusive or was not run.'),
     clusters: z.array(cluster).describe('The worst first.'),
-    causes: z.array(cause).describe('The most severe first, then that of most clusters.'),
+    causes: z.array(cause).describe('Sorted by severity, then by the number of affected clusters.'),
   })
   .describe('The outcome of one run over many clusters.');
 
-type Frozen<T> = T extends readonly (infer U)[] ? readonly Frozen<U>[] : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
+type DeepReadonly<T> = T extends readonly (infer U)[]
+  ? readonly DeepReadonly<U>[]
+  : T extends object
+    ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
+    : T;
 
 /** The outcome of a run over many clusters. */
-export type FleetDocument = Frozen<z.infer<typeof fleetDocumentSchema>>;
+export type FleetDocument = DeepReadonly<z.infer<typeof fleetDocumentSchema>>;
 export type ClusterRow = FleetDocument['clusters'][number];
 export type FleetCause = FleetDocument['causes'][number];
 /** Clusters with some labels have a cause, and others do not. */

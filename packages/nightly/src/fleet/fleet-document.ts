@@ -2,34 +2,34 @@ import { causesOf } from './causes.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import type { ClusterRow, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
-/** The worst first. */
+/** Verdicts in sort order, worst first. */
 const VERDICTS = ['fail', 'not-run', 'unknown', 'warn', 'pass'] as const;
 
 function rowOf({ cluster, labels, run, failure }: ClusterOutcome, causes: readonly FleetCause[]): ClusterRow {
-  const own = causes.flatMap(({ clusters }, at) => (clusters.some((one) => one.cluster === cluster) ? [at] : []));
+  const causeIndexes = causes.flatMap(({ clusters }, index) => (clusters.some((one) => one.cluster === cluster) ? [index] : []));
   if (run === undefined)
-    return { cluster, labels, verdict: 'not-run', reason: failure ?? 'it has no run', causes: own, at: null, record: null };
+    return { cluster, labels, verdict: 'not-run', reason: failure ?? 'it has no run', causes: causeIndexes, at: null, record: null };
   const { document, summary } = run;
   const [inconclusive] = document.inconclusive;
   const reason = inconclusive === undefined ? null : `${inconclusive.check}: ${inconclusive.reason}`;
-  return { cluster, labels, verdict: document.verdict, reason, causes: own, at: summary.at, record: document.record };
+  return { cluster, labels, verdict: document.verdict, reason, causes: causeIndexes, at: summary.at, record: document.record };
 }
 
-function worst(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdict' | 'exitCode'> {
+function overallVerdict(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdict' | 'exitCode'> {
   const results = new Set(rows.map(({ verdict }) => verdict));
   if (results.has('fail')) return { verdict: 'fail', exitCode: 1 };
   if (results.has('unknown') || results.has('not-run')) return { verdict: 'unknown', exitCode: 2 };
   return { verdict: results.has('warn') ? 'warn' : 'pass', exitCode: 0 };
 }
 
-/** Puts the clusters of a fleet together. Pure: the same runs give the same document. */
+/** Combines the results of a fleet's clusters into one document. It is pure: the same runs give the same document. */
 export function fleetDocument(fleet: string, outcomes: readonly ClusterOutcome[]): FleetDocument {
-  // eu-2 before eu-10.
+  // The numeric comparison sorts eu-2 before eu-10.
   const sorted = outcomes.toSorted((a, b) => a.cluster.localeCompare(b.cluster, 'en', { numeric: true }));
   const causes = causesOf(sorted);
   const rows = sorted.map((outcome) => rowOf(outcome, causes));
   const clusters = rows.toSorted(
     (a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) || (a.causes[0] ?? 0) - (b.causes[0] ?? 0),
   );
-  return { version: 1, fleet, ...worst(rows), clusters, causes };
+  return { version: 1, fleet, ...overallVerdict(rows), clusters, causes };
 }

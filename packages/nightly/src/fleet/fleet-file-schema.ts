@@ -4,19 +4,19 @@ import { z } from 'zod';
 const text = z.string().min(1, 'must not be empty');
 const optional = z.exactOptional;
 
-/** The files that a path or a pattern names, by their absolute paths. */
+/** Returns the files that match a path or glob pattern. */
 export type FindFiles = (pattern: string) => readonly string[];
 
 const labels = z
   .record(text, z.union([z.string(), z.number(), z.boolean()]).transform(String))
-  .describe('Region, stage, customer: any names. A cause that only clusters of one label have says so.');
+  .describe('Any names, such as region, stage or customer. The report shows which labels a cause correlates with.');
 
 const allowance = z.enum(['spends', 'mutates', 'harm']);
 
-/** The form of a fleet file. Patterns are looked up while they are parsed, so that one without files is a problem with its line. */
+/** Returns the schema of a fleet file. Patterns are expanded during parsing, so that one without matches is reported with its line number. */
 export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) {
   const files = text
-    .describe('A cluster file, or a pattern such as clusters/eu/*.yaml; from the folder of this file.')
+    .describe('A cluster file, or a pattern such as clusters/eu/*.yaml, relative to the folder of this file.')
     .transform((pattern, context): readonly string[] => {
       const found = findFiles(pattern);
       if (found.length === 0) context.addIssue({ code: 'custom', message: 'there is no such file' });
@@ -29,7 +29,7 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
         'What the cluster is called here and in its records; default: the name in its file. Without a file it is known by its records only (--from).',
       ),
       labels: labels.default({}),
-      allow: optional(z.array(allowance)).describe('Permissions there, in place of those of its file and of --allow.'),
+      allow: optional(z.array(allowance)).describe('Permissions for this cluster. They replace those of its file and of --allow.'),
     })
     .refine(({ name, file }) => name === undefined || file === undefined || file.length < 2, {
       path: ['name'],
@@ -37,7 +37,7 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
     })
     .refine(({ name, file }) => name !== undefined || file !== undefined, 'add file, or name if its records come from elsewhere');
   return z.strictObject({
-    name: text.default('fleet').describe('What all of them together are called in messages.'),
+    name: text.default('fleet').describe('The name of the fleet in messages.'),
     clusters: z
       .array(z.union([entry, files.transform((file): z.output<typeof entry> => ({ file, labels: {} }))]))
       .min(1, 'list at least one cluster'),
@@ -45,5 +45,5 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
   });
 }
 
-/** A fleet file, read. */
+/** A parsed fleet file. */
 export type FleetFile = z.output<ReturnType<typeof fleetFileSchema>>;

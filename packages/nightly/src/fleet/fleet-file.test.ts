@@ -10,7 +10,7 @@ const read = (text: string): FleetFile =>
     schema: (leaves) => fleetFileSchema(leaves, (pattern) => FILES.filter((file) => file.startsWith(pattern.replace('*', '')))),
   });
 
-it('takes files, patterns and names of clusters whose files are elsewhere', () => {
+it('accepts files, patterns and names of clusters without a file', () => {
   const text = 'clusters:\n  - us.yaml\n  - { file: eu/*, labels: { zone: 1 } }\n  - { name: asia }\n';
   expect(read(text).clusters).toEqual([
     { file: ['us.yaml'], labels: {} },

@@ -6,7 +6,7 @@ import { clusterWords, correlationWords, fleetHeadline, labelsOf, RESULT_WORDS, 
 
 type Markup = ReturnType<typeof html>;
 
-const KINDS: Readonly<Record<ClusterRow['verdict'], string>> = {
+const VERDICT_CLASSES: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'pass',
   warn: 'warning',
   fail: 'fail',
@@ -14,7 +14,7 @@ const KINDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   'not-run': 'unknown',
 };
 
-function causeSection(cause: FleetCause, at: number): Markup {
+function causeSection(cause: FleetCause, index: number): Markup {
   const kind = isWaived(cause) ? 'waived' : cause.severity;
   const fields: readonly (readonly [string, string | Markup])[] = [
     ['clusters', clusterWords(cause, cause.clusters.length)],
@@ -24,7 +24,7 @@ function causeSection(cause: FleetCause, at: number): Markup {
     ['explain', html`<pre>aisbf-check explain ${cause.finding}</pre>`],
   ];
   const rows = fields.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
-  return html`<article class="${kind}" id="cause-${at + 1}"><h2><span class="${kind}">#${at + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;
+  return html`<article class="${kind}" id="cause-${index + 1}"><h2><span class="${kind}">#${index + 1} ${kind.toUpperCase()}</span> ${cause.title}</h2><dl>${rows}</dl></article>`;
 }
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {
@@ -33,13 +33,13 @@ function clusterTable(clusters: readonly ClusterRow[]): Markup {
     const { cluster, verdict, causes, reason, record } = row;
     const links = causes.map((at) => html`<a href="#cause-${at + 1}">#${at + 1}</a> `);
     const cells = columns.map((label) => html`<td>${shownLabels(row)[label] ?? ''}</td>`);
-    return html`<tr><th scope="row">${cluster}</th><td class="${KINDS[verdict]}">${RESULT_WORDS[verdict]}</td>${cells}<td>${links}${reasonWords(reason)}</td><td><code>${record ?? ''}</code></td></tr>`;
+    return html`<tr><th scope="row">${cluster}</th><td class="${VERDICT_CLASSES[verdict]}">${RESULT_WORDS[verdict]}</td>${cells}<td>${links}${reasonWords(reason)}</td><td><code>${record ?? ''}</code></td></tr>`;
   });
   const head = ['cluster', 'result', ...columns, 'causes', 'record'].map((name) => html`<th scope="col">${name}</th>`);
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Clusters"><table class="grid"><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
-/** The outcome of a fleet as one page that needs nothing beside it: the causes first. */
+/** Renders the result of a fleet as a self-contained HTML page, with the causes before the table of clusters. */
 export async function fleetPage(document: FleetDocument): Promise<string> {
   const { fleet, clusters, causes } = document;
   const page = await html`<!doctype html>

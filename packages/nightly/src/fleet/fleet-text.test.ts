@@ -14,7 +14,7 @@ const textOf = (clusters: readonly ClusterRow[]): string => {
   return fleetText(document, styleOf(false), 100);
 };
 
-it('has a column for what tells clusters apart, and a line for what all have', () => {
+it('shows differing labels as columns, and common labels in one line', () => {
   expect(textOf([row('a', { labels: { region: 'eu', stage: 'test' } }), row('b', { labels: { region: 'us', stage: 'test' } })])).toBe(
     `     result  region  causes
   a  PASS    eu

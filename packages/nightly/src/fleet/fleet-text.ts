@@ -3,7 +3,7 @@ import { plainTable, wrap } from 'aisbf-check/runs';
 import { isWaived } from './causes.js';
 import type { ClusterRow, Correlation, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
-/** What a result is called in a table. */
+/** The label of each verdict in tables. */
 export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'PASS',
   warn: 'WARN',
@@ -11,29 +11,29 @@ export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   unknown: 'INCONCLUSIVE',
   'not-run': 'NOT RUN',
 };
-const LABEL = 13;
-/** Clusters that are named for one cause; the document has all. */
+const LABEL_WIDTH = 13;
+/** The text names at most this many clusters for a cause. The JSON document has all. */
 const MAX_CLUSTERS = 12;
 
-/** The first problem of several, without the sentence that counts them. */
+/** Reduces a reason to one line. A multi-line reason starts with a count of problems, so its second line is used. */
 export const reasonWords = (reason: string | null): string => (reason?.split('\n')[1] ?? reason ?? '').trim();
 
-const numberOf = (at: number): string => `#${at + 1}`;
+const causeNumber = (at: number): string => `#${at + 1}`;
 
-/** The day of a run, as a label: stored runs may be old. */
-const DAY = 'run of';
+/** The name of an extra label with the date of the run, which matters because stored runs may be old. */
+const DATE_LABEL = 'run of';
 
-/** What the columns of the table are made of. */
+/** Returns a cluster's labels, plus the date of its run. */
 export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
-  at === null ? labels : { ...labels, [DAY]: at.slice(0, 10) };
+  at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, 10) };
 
-/** Labels that tell clusters apart, and those that all have. */
+/** Splits the labels into those whose values differ between clusters, which become columns, and those with a single value. */
 export function labelsOf(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
   const shown = clusters.map(shownLabels);
   const names = [...new Set(shown.flatMap((labels) => Object.keys(labels)))];
   const valuesOf = (name: string): ReadonlySet<string> => new Set(shown.flatMap((labels) => labels[name] ?? []));
   const columns = names.filter((name) => valuesOf(name).size > 1);
-  const common = names.filter((name) => name !== DAY && !columns.includes(name));
+  const common = names.filter((name) => name !== DATE_LABEL && !columns.includes(name));
   return { columns, common: common.map((name) => `${name} ${[...valuesOf(name)][0]}`) };
 }
 
@@ -43,7 +43,7 @@ function tableOf({ clusters }: FleetDocument): string {
     row.cluster,
     RESULT_WORDS[row.verdict],
     ...columns.map((label) => shownLabels(row)[label] ?? ''),
-    [...row.causes.map(numberOf), reasonWords(row.reason)].join(' ').trim(),
+    [...row.causes.map(causeNumber), reasonWords(row.reason)].join(' ').trim(),
   ]);
   const table = plainTable(['result', ...columns, 'causes'], rows);
   return common.length === 0 ? table : `${table}\n\n  all: ${common.join(', ')}`;
@@ -51,41 +51,41 @@ function tableOf({ clusters }: FleetDocument): string {
 
 const join = (labels: readonly string[]): string => labels.join(' and ');
 
-/** `region eu: 12 of 12 clusters; 0 of 38 others`. */
+/** Formats a correlation, such as `region eu: 12 of 12 clusters; 0 of 38 others`. */
 export function correlationWords({ labels, alternatives, inside, outside }: Correlation): string {
   const others = alternatives.map((one) => ` (or ${join(one)}: the same clusters)`).join('');
   return `${join(labels)}${others}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
 }
 
-/** `12 of 50: eu-1 (n3), eu-2 (west)`. */
-export function clusterWords({ clusters, evaluated }: FleetCause, most = MAX_CLUSTERS): string {
-  // Of equal names the title has told.
-  const haveOwn = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
+/** Lists the clusters that have a cause, such as `12 of 50: eu-1 (n3), eu-2 (west)`. */
+export function clusterWords({ clusters, evaluated }: FleetCause, maxNames = MAX_CLUSTERS): string {
+  // If the affected nodes have the same names everywhere, the title already names them.
+  const nodesDiffer = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
   const names = clusters.map(({ cluster, nodes, isWaived: waived }) => {
-    const more = [...(haveOwn ? nodes : []), ...(waived ? ['waived'] : [])];
+    const more = [...(nodesDiffer ? nodes : []), ...(waived ? ['waived'] : [])];
     return more.length === 0 ? cluster : `${cluster} (${more.join(', ')})`;
   });
-  const hidden = names.length - most;
-  return `${names.length} of ${evaluated}: ${names.slice(0, most).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
+  const hidden = names.length - maxNames;
+  return `${names.length} of ${evaluated}: ${names.slice(0, maxNames).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }
 
-function causeText(cause: FleetCause, at: number, style: Style, width: number): string {
+function causeText(cause: FleetCause, index: number, style: Style, width: number): string {
   const severity = isWaived(cause) ? 'waived' : cause.severity;
   const paint = severity === 'waived' ? style.dim : severity === 'warning' ? style.yellow : style.red;
-  const field = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL))}${wrap(text, width, LABEL + 2)}`;
-  const place = cause.clusters.length === 1 ? '' : ` (${cause.clusters[0]?.cluster})`;
+  const field = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`;
+  const clusterSuffix = cause.clusters.length === 1 ? '' : ` (${cause.clusters[0]?.cluster})`;
   return [
-    `${numberOf(at)}  ${paint(style.bold(severity.toUpperCase()))}  ${style.bold(cause.title)}`,
+    `${causeNumber(index)}  ${paint(style.bold(severity.toUpperCase()))}  ${style.bold(cause.title)}`,
     field('clusters', clusterWords(cause)),
     ...cause.correlations.map((one) => field('correlates', `with ${correlationWords(one)}`)),
-    field('first check', `${cause.firstCheck}${place}`),
-    // A command is copied whole, so it is never broken.
-    `  ${style.dim('next'.padEnd(LABEL))}${style.cyan(cause.next)}`,
-    `  ${style.dim('explain'.padEnd(LABEL))}aisbf-check explain ${cause.finding}`,
+    field('first check', `${cause.firstCheck}${clusterSuffix}`),
+    // The command is not wrapped, so that it can be copied.
+    `  ${style.dim('next'.padEnd(LABEL_WIDTH))}${style.cyan(cause.next)}`,
+    `  ${style.dim('explain'.padEnd(LABEL_WIDTH))}aisbf-check explain ${cause.finding}`,
   ].join('\n');
 }
 
-/** `FAIL  12 of 50 clusters fail, 1 was not run; 2 causes`. */
+/** Returns the summary line, such as `FAIL  50 clusters: 12 fail, 1 not run, 37 passed; 2 causes`. */
 export function fleetHeadline({ verdict, clusters, causes }: FleetDocument): string {
   const count = (wanted: ClusterRow['verdict']): number => clusters.filter((one) => one.verdict === wanted).length;
   const parts = [
@@ -97,7 +97,7 @@ export function fleetHeadline({ verdict, clusters, causes }: FleetDocument): str
   return `${RESULT_WORDS[verdict]}  ${plural(clusters.length, 'cluster')}: ${parts.join(', ')}; ${plural(causes.length, 'cause')}`;
 }
 
-/** The report for a person: a line for each cluster, then each cause once, and the counts, since a terminal shows the end. Ends with a newline. */
+/** Formats the terminal report: a line for each cluster, each cause once, and the summary last, where it stays visible. It ends with a newline. */
 export function fleetText(document: FleetDocument, style: Style, width: number): string {
   const causes = document.causes.map((cause, at) => causeText(cause, at, style, width));
   return terminalText(`${[tableOf(document), ...causes, fleetHeadline(document)].join('\n\n')}\n`);

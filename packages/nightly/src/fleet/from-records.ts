@@ -7,10 +7,10 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
 import type { Member } from './load-fleet.js';
 
-type Known = Pick<Member, 'name' | 'labels'> & Partial<Pick<Member, 'file' | 'addresses'>>;
+type KnownCluster = Pick<Member, 'name' | 'labels'> & Partial<Pick<Member, 'file' | 'addresses'>>;
 
 async function outcomeOf(
-  { name: cluster, labels, file, addresses = [] }: Known,
+  { name: cluster, labels, file, addresses = [] }: KnownCluster,
   runs: readonly StoredRun[],
   failOn: 'error' | 'warning',
   io: Io,
@@ -26,7 +26,7 @@ async function outcomeOf(
     return {
       cluster,
       labels: { ...(release === undefined ? {} : { release }), environment, ...labels },
-      run: { document: assessment.document, summary: summaryOf(assessment, checks), ...(release === undefined ? {} : { release }) },
+      run: { document: assessment.document, summary: summaryOf(assessment, checks), release },
     };
   } catch (error) {
     return { cluster, labels, failure: messageOf(error) };
@@ -34,14 +34,14 @@ async function outcomeOf(
 }
 
 /**
- * Judges the latest run record of each cluster in a folder. Sends nothing.
+ * Evaluates the latest run record of each cluster in a folder, without sending any request.
  *
- * @param members of the fleet file; left out: every cluster that has a record
- * @throws {UsageError} where there is none
+ * @param members the clusters of the fleet file; the default is every cluster that has a record
+ * @throws {UsageError} if the folder is unreadable or there is no cluster
  */
 export async function fromRecords(
   folder: string,
-  members: readonly Known[] | undefined,
+  members: readonly KnownCluster[] | undefined,
   failOn: 'error' | 'warning',
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
@@ -58,7 +58,7 @@ export async function fromRecords(
   if (known.length === 0)
     throw new UsageError(`Failed to read the run records in ${folder}: there is none. Please name a folder that has some.`);
   const outcomes: ClusterOutcome[] = [];
-  // One after the other: a record and what is judged of it are large.
+  // Records are evaluated one at a time, because each takes a lot of memory.
   for (const member of known) outcomes.push(await outcomeOf(member, records[member.name] ?? [], failOn, io));
   return outcomes;
 }

@@ -5,22 +5,23 @@ import { addressesOf, readStart } from 'aisbf-check/runs';
 import { groupBy, orderBy } from 'es-toolkit';
 import { isLocal } from '../history/is-local.js';
 
-/** A run record of a folder, by how it begins. */
+/** The facts from the first line of a run record. */
 export interface StoredRun {
   readonly path: string;
-  /** Of its cluster. */
+  /** The name of the run's cluster. */
   readonly name: string;
   readonly addresses: readonly string[];
   /** ISO 8601. */
   readonly at: string;
+  /** True if the run was filtered, for example to some checks or nodes. */
   readonly isNarrowed: boolean;
-  /** It repeats failures of another run. */
+  /** True if the run repeats the failures of another run. */
   readonly isReplay: boolean;
-  /** It is one part of a run, or was merged from such parts. */
+  /** True if the record is a shard of a run, or was merged from shards. */
   readonly isOfShards: boolean;
 }
 
-/** The run records of a folder by the name of their cluster, the latest first. Reads only how they begin: a folder may hold the runs of a year. */
+/** Returns a folder's run records by cluster name, latest first. It reads only their starts, because a folder may hold a year of runs. */
 export async function storedRunsIn(folder: string): Promise<Readonly<Record<string, readonly StoredRun[]>>> {
   const runs: StoredRun[] = [];
   for (const file of (await readdir(folder)).filter((one) => one.endsWith('.ndjson'))) {
@@ -29,36 +30,41 @@ export async function storedRunsIn(folder: string): Promise<Readonly<Record<stri
     if (start === undefined) continue;
     const { at, cluster, selection, replayOf, shard } = start;
     runs.push({
-      ...{ path, at, name: cluster.name, addresses: addressesOf(cluster) },
-      ...{ isNarrowed: selection !== undefined, isReplay: replayOf !== undefined, isOfShards: shard !== undefined },
+      path,
+      at,
+      name: cluster.name,
+      addresses: addressesOf(cluster),
+      isNarrowed: selection !== undefined,
+      isReplay: replayOf !== undefined,
+      isOfShards: shard !== undefined,
     });
   }
   return groupBy(orderBy(runs, ['at'], ['desc']), ({ name }) => name);
 }
 
-const shares = (one: readonly string[], other: readonly string[]): boolean => one.some((address) => other.includes(address));
+const overlap = (left: readonly string[], right: readonly string[]): boolean => left.some((address) => right.includes(address));
 
-/** Those of one cluster, where a name has several: a lab is never taken for a cluster elsewhere, or for the one that had its name first. */
+/** Selects one cluster's runs if several clusters share a name. A local lab never displaces a remote cluster, or the one that had the name first. */
 function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[]): readonly StoredRun[] {
-  const own = runs.filter((run) => shares(run.addresses, addresses));
-  if (own.length > 0) return own;
-  const elsewhere = runs.filter((run) => !isLocal(run.addresses));
-  if (elsewhere.length > 0 || addresses.length > 0) return elsewhere;
-  const first = runs.at(-1)?.addresses ?? [];
-  return runs.filter((run) => shares(run.addresses, first));
+  const matching = runs.filter((run) => overlap(run.addresses, addresses));
+  if (matching.length > 0) return matching;
+  const remote = runs.filter((run) => !isLocal(run.addresses));
+  if (remote.length > 0 || addresses.length > 0) return remote;
+  const oldestAddresses = runs.at(-1)?.addresses ?? [];
+  return runs.filter((run) => overlap(run.addresses, oldestAddresses));
 }
 
 /**
- * The latest run of a cluster: of the whole cluster, or where there is none, of what its runs are narrowed to.
+ * Returns a cluster's latest unfiltered run, or else its latest filtered run or shard. Replays are ignored.
  *
- * @param runs of clusters with its name, the latest first
- * @param addresses of the cluster; empty: not known
+ * @param runs the runs of all clusters with its name, latest first
+ * @param addresses the cluster's addresses; empty if they are unknown
  */
 export async function latestRun(runs: readonly StoredRun[], addresses: readonly string[]): Promise<StoredRun | undefined> {
-  const own = runsOfCluster(runs, addresses).filter(({ isReplay }) => !isReplay);
-  for (const run of own) {
+  const candidates = runsOfCluster(runs, addresses).filter(({ isReplay }) => !isReplay);
+  for (const run of candidates) {
     if (run.isNarrowed) continue;
     if (!run.isOfShards || (await readRecord(run.path)).merged !== undefined) return run;
   }
-  return own[0];
+  return candidates[0];
 }

@@ -9,13 +9,13 @@ import { type FleetFile, fleetFileSchema } from './fleet-file-schema.js';
 /** One cluster of a fleet. */
 export interface Member {
   readonly name: string;
-  /** Path of its cluster file, as a person here would write it; absent: it is known by its records only. */
+  /** The path of its cluster file, as the user would type it. Absent if the cluster is known only from its run records. */
   readonly file?: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Where it is; absent: not known. */
+  /** Absent if they are unknown. */
   readonly addresses?: readonly string[];
-  /** Left out: what its file allows, and the command line. */
-  readonly allow?: readonly Allowance[];
+  /** The permissions from the fleet file. Without them, those of the cluster file and the command line apply. */
+  readonly allow?: readonly Allowance[] | undefined;
   /** Why its cluster file cannot be used. */
   readonly failure?: string;
 }
@@ -24,7 +24,7 @@ export interface Member {
 export interface Fleet {
   readonly name: string;
   readonly members: readonly Member[];
-  readonly notify?: NonNullable<Cluster['notify']>;
+  readonly notify?: Cluster['notify'] | undefined;
 }
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -32,7 +32,7 @@ type Entry = Omit<FleetFile['clusters'][number], 'file'> & { readonly file?: str
 
 const FLEET_FILE = { name: 'fleet file', page: 'fleet' };
 
-async function textOf(path: string): Promise<string> {
+async function readFleetText(path: string): Promise<string> {
   try {
     return await readConfigurationText(path);
   } catch (cause) {
@@ -41,8 +41,8 @@ async function textOf(path: string): Promise<string> {
   }
 }
 
-/** A file that several entries name is one cluster: what a later one says is added. */
-function oneForEachFile({ clusters }: FleetFile): readonly Entry[] {
+/** Merges the entries that name the same file into one cluster. Later entries add to earlier ones and override them. */
+function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
   const byFile = new Map<string, Entry>();
   for (const { file: files, ...entry } of clusters) {
     if (files === undefined) byFile.set(`${entry.name}`, entry);
@@ -54,27 +54,32 @@ function oneForEachFile({ clusters }: FleetFile): readonly Entry[] {
   return [...byFile.values()];
 }
 
-/** A cluster file that cannot be used is a matter of that cluster: the others run. */
-async function memberOf({ file, name, labels, allow }: Entry, env: Env): Promise<Member> {
+/** Loads one cluster. An invalid cluster file fails only that cluster, and the others still run. */
+async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promise<Member> {
   if (file === undefined) return { name: name ?? '', labels };
-  const own = { file, ...(allow === undefined ? {} : { allow }) };
+  const base = { file, allow };
   try {
     const cluster = await loadCluster(file, { ...env });
-    return { ...own, name: name ?? cluster.name, addresses: addressesOf(cluster), labels: { environment: cluster.environment, ...labels } };
+    return {
+      ...base,
+      name: name ?? cluster.name,
+      addresses: addressesOf(cluster),
+      labels: { environment: cluster.environment, ...labels },
+    };
   } catch (error) {
     if (!(error instanceof ClusterFileError)) throw error;
-    return { ...own, name: name ?? basename(file, extname(file)), labels, failure: error.message };
+    return { ...base, name: name ?? basename(file, extname(file)), labels, failure: error.message };
   }
 }
 
-/** Names that would be one name of a file are equal: each cluster has records of its own. */
-const safe = (name: string): string => name.replace(/[^A-Za-z0-9._-]+/g, '-');
+/** Names are compared in the form that they have in file names, because each cluster needs its own record files. */
+const toFileName = (name: string): string => name.replace(/[^A-Za-z0-9._-]+/g, '-');
 
-function demandNames(path: string, members: readonly Member[]): void {
-  const twice = Object.values(groupBy(members, ({ name }) => safe(name))).find((equal) => equal.length > 1);
-  if (twice === undefined) return;
-  const files = twice.map(({ file }) => file ?? 'an entry without a file').join(' and ');
-  const summary = `Failed to read the fleet file ${path}: ${files} have the same name, ${twice[0]?.name}. Please give each a name of its own, in its file or here.`;
+function requireUniqueNames(path: string, members: readonly Member[]): void {
+  const duplicates = Object.values(groupBy(members, ({ name }) => toFileName(name))).find((equal) => equal.length > 1);
+  if (duplicates === undefined) return;
+  const files = duplicates.map(({ file }) => file ?? 'an entry without a file').join(' and ');
+  const summary = `Failed to read the fleet file ${path}: ${files} have the same name, ${duplicates[0]?.name}. Please give each a name of its own, in its file or here.`;
   throw new ClusterFileError(path, [], { summary });
 }
 
@@ -88,12 +93,14 @@ export async function loadFleet(path: string, { cwd, env }: Pick<Io, 'cwd' | 'en
     globSync(pattern, { cwd: folder, absolute: true, expandDirectories: false })
       .toSorted()
       .map((file) => shortPath(file, cwd));
-  const file = parseConfiguration(await textOf(path), {
-    ...{ path, env, ...FLEET_FILE },
+  const file = parseConfiguration(await readFleetText(path), {
+    path,
+    env,
+    ...FLEET_FILE,
     readFile: readTokenText,
     schema: (leaves) => fleetFileSchema(leaves, findFiles),
   });
-  const members = await Promise.all(oneForEachFile(file).map((entry) => memberOf(entry, env)));
-  demandNames(path, members);
-  return { name: file.name, members, ...(file.notify === undefined ? {} : { notify: file.notify }) };
+  const members = await Promise.all(mergeEntriesByFile(file).map((entry) => loadMember(entry, env)));
+  requireUniqueNames(path, members);
+  return { name: file.name, members, notify: file.notify };
 }

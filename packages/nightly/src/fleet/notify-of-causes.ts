@@ -9,7 +9,7 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import type { FleetDocument } from './fleet-document-schema.js';
 import type { Fleet } from './load-fleet.js';
 
-/** A run of a fleet that has ended. */
+/** A finished run of a fleet. */
 export interface FleetRun {
   readonly fleet: Fleet;
   readonly outcomes: readonly ClusterOutcome[];
@@ -26,7 +26,7 @@ export async function notifyOfCauses(
   const { members, notify } = fleet;
   if (notify === undefined) return;
   const subjects = new Map(outcomes.map(({ cluster, run }) => [cluster, run?.summary.subject]));
-  // All were narrowed to the same.
+  // All clusters ran with the same filter.
   const scope = [...subjects.values()].find((subject) => subject !== undefined)?.scope ?? '';
   const name = [fleet.name, scope].join(' ').trim();
   const clusters = members.map(({ name: cluster, addresses = [] }) => {

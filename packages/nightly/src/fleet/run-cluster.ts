@@ -11,7 +11,7 @@ export const INTERRUPTED = 'interrupted before it began';
 
 const packageFolder = (): string => dirname(createRequire(import.meta.url).resolve('aisbf-check-nightly/package.json'));
 
-/** Runs a cluster in a process of its own. Whatever happens to that process is an answer too. */
+/** Runs a cluster in a child process. If that process crashes, the result is a failure, not an exception. */
 export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
@@ -22,22 +22,22 @@ export async function runCluster(
     execArgv: [],
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  // A process that has ended cannot be told any more: how it ended says why.
-  const tell = (message: ClusterJob | typeof END): void => void child.send(message, () => undefined);
-  const end = (): void => tell(END);
+  // Sending to a process that has exited fails. That error is ignored, because the exit status explains more.
+  const send = (message: ClusterJob | typeof END): void => void child.send(message, () => undefined);
+  const end = (): void => send(END);
   signal.addEventListener('abort', end);
-  let answer: ClusterAnswer | undefined;
+  let result: ClusterAnswer | undefined;
   child.on('message', (message: ClusterMessage) => {
     if ('testData' in message) onTestData(message.testData);
-    else answer = message;
+    else result = message;
   });
   try {
-    const said = child.stderr === null ? '' : text(child.stderr);
-    tell(job);
+    const stderr = child.stderr === null ? '' : text(child.stderr);
+    send(job);
     const [code, killedBy] = await once(child, 'exit');
-    if (answer === undefined && signal.aborted) return { failure: INTERRUPTED };
-    const last = (await said).trim().split('\n').at(-1) ?? '';
-    return answer ?? { failure: `its process ended with ${killedBy ?? `exit code ${code}`}${last === '' ? '' : `: ${last}`}` };
+    if (result === undefined && signal.aborted) return { failure: INTERRUPTED };
+    const lastLine = (await stderr).trim().split('\n').at(-1) ?? '';
+    return result ?? { failure: `its process ended with ${killedBy ?? `exit code ${code}`}${lastLine === '' ? '' : `: ${lastLine}`}` };
   } catch (error) {
     return { failure: messageOf(error) };
   } finally {

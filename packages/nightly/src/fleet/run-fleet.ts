@@ -9,7 +9,7 @@ import { INTERRUPTED, runCluster } from './run-cluster.js';
 
 type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'proxy' | 'failOn' | 'timeout'>;
 
-/** The process of a cluster reads its file anew: no secret is handed over. */
+/** The child process reads the cluster file itself, so the job contains no secrets. */
 function jobOf(
   file: string,
   { name, allow: only }: Member,
@@ -18,14 +18,17 @@ function jobOf(
 ): ClusterJob {
   const record = recordPath(undefined, { name }, io);
   return {
-    ...{ file, name, failOn, now: io.now().toISOString() },
-    ...(only === undefined ? {} : { only }),
-    ...(allow === undefined ? {} : { allow }),
-    ...(check === undefined ? {} : { check }),
-    ...(skip === undefined ? {} : { skip }),
-    ...(proxy === undefined ? {} : { proxy }),
-    ...(timeout === undefined ? {} : { timeoutMs: timeout }),
-    ...(record === undefined ? {} : { record: shortPath(record, io.cwd) }),
+    file,
+    name,
+    failOn,
+    now: io.now().toISOString(),
+    only,
+    allow,
+    check,
+    skip,
+    proxy,
+    timeoutMs: timeout,
+    record: record === undefined ? undefined : shortPath(record, io.cwd),
   };
 }
 
@@ -34,13 +37,13 @@ async function outcomeOf(member: Member, options: RunOptions, interrupt: Interru
   if (failure !== undefined) return { cluster, labels, failure };
   if (file === undefined) return { cluster, labels, failure: 'the fleet file names no cluster file for it' };
   if (interrupt.signal.aborted) return { cluster, labels, failure: INTERRUPTED };
-  const answer = await runCluster(jobOf(file, member, options, io), io.env, interrupt);
-  if ('failure' in answer) return { cluster, labels, failure: answer.failure };
-  const { run } = answer;
+  const result = await runCluster(jobOf(file, member, options, io), io.env, interrupt);
+  if ('failure' in result) return { cluster, labels, failure: result.failure };
+  const { run } = result;
   return { cluster, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };
 }
 
-/** Runs clusters, so many at once. Each keeps its own limits and budget; one that cannot run does not stop the others. */
+/** Runs the clusters, `options.jobs` at a time. Each keeps its own limits and budget, and one that cannot run does not stop the others. */
 export async function runFleet(
   members: readonly Member[],
   options: RunOptions,
@@ -49,13 +52,13 @@ export async function runFleet(
 ): Promise<readonly ClusterOutcome[]> {
   let done = 0;
   const run = limitAsync(async (member: Member) => {
-    const began = Date.now();
+    const startedAt = Date.now();
     const outcome = await outcomeOf(member, options, interrupt, io);
     done += 1;
     const result = RESULT_WORDS[outcome.run?.document.verdict ?? 'not-run'];
-    io.stderr.write(
-      `${String(done).padStart(String(members.length).length)}/${members.length}  ${outcome.cluster}: ${result}, ${((Date.now() - began) / 1000).toFixed(1)} s\n`,
-    );
+    const progress = `${String(done).padStart(String(members.length).length)}/${members.length}`;
+    const seconds = ((Date.now() - startedAt) / 1000).toFixed(1);
+    io.stderr.write(`${progress}  ${outcome.cluster}: ${result}, ${seconds} s\n`);
     return outcome;
   }, options.jobs);
   return Promise.all(members.map(run));

@@ -23,7 +23,12 @@ const entryKeys =
   (reply) =>
     summarise(reply, models, ({ data }) => {
       const entry = data.find((one) => one.type === type && (type !== 'provider' || one.source === 'local_config'));
-      return entry && formatKeys(type === 'provider' ? entry : Object.fromEntries(Object.entries(entry).filter(([key]) => !CONTEXT_SIZE_KEYS.includes(key))));
+      return (
+        entry &&
+        formatKeys(
+          type === 'provider' ? entry : Object.fromEntries(Object.entries(entry).filter(([key]) => !CONTEXT_SIZE_KEYS.includes(key))),
+        )
+      );
     });
 
 /** Shows the keys of the first value in an object that is keyed by id. `path` names the field that holds that object, if it is nested. */

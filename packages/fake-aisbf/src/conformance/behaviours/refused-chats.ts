@@ -6,7 +6,10 @@ const withoutAvailableNames = (reply: Reply): string => whole(reply).replace(/(A
 const chat = (model: string): string => JSON.stringify({ model, messages: [{ role: 'user', content: 'aisbf-check' }] });
 
 function refused(id: string, title: string, body: string, path = '/api/v1/chat/completions', as: Asker = 'global'): Behaviour {
-  return behaviour({ id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } }, withoutAvailableNames);
+  return behaviour(
+    { id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } },
+    withoutAvailableNames,
+  );
 }
 
 /** These behaviours cover chat requests that a node rejects before it calls any provider (docs/internals/aisbf 1.3, 1.5, 1.6). */

@@ -74,7 +74,12 @@ ${models}
 const anonymousCaller = { userId: null, tokenId: null };
 
 /** Sends the prompt to the selection model, which is a rotation, `provider/model`, or a provider (meaning its first model). */
-function callSelectionModel(node: FakeNode, owner: AutoselectOwner, selector: string, probeRequest: ChatRequest): Promise<ChatResult> | undefined {
+function callSelectionModel(
+  node: FakeNode,
+  owner: AutoselectOwner,
+  selector: string,
+  probeRequest: ChatRequest,
+): Promise<ChatResult> | undefined {
   const rotation = owner.rotations.get(selector);
   if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: probeRequest, caller: anonymousCaller });
   const slash = selector.indexOf('/');
@@ -118,9 +123,12 @@ export async function selectionFor(
   failed: readonly string[],
 ): Promise<string | undefined> {
   const remaining = autoselect.available_models.map((model) => model.model_id).filter((id) => !failed.includes(id));
-  const key = [md5(contextOf(request)), md5(taskOf(request)), md5(remaining.sort().join(',')), autoselect.selection_model ?? 'internal'].join(
-    '|',
-  );
+  const key = [
+    md5(contextOf(request)),
+    md5(taskOf(request)),
+    md5(remaining.sort().join(',')),
+    autoselect.selection_model ?? 'internal',
+  ].join('|');
   const cached = node.selections.get(key);
   if (cached && cached.until > Date.now()) return cached.id;
   const id = await select(node, owner, autoselect, selectionRequest(node, autoselect, request, failed));

@@ -14,7 +14,11 @@ interface Execution {
   readonly kind?: UsageRow['kind'];
 }
 
-function toUsageRow(execution: Execution, tokens: Pick<UsageRow, 'tokens' | 'promptTokens' | 'completionTokens'>, errorType: string | null): UsageRow {
+function toUsageRow(
+  execution: Execution,
+  tokens: Pick<UsageRow, 'tokens' | 'promptTokens' | 'completionTokens'>,
+  errorType: string | null,
+): UsageRow {
   return {
     ...execution.caller,
     providerId: execution.providerId,

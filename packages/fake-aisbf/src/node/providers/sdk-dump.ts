@@ -22,7 +22,8 @@ const withNullDefaults = (fields: readonly string[], value: JsonObject): JsonObj
   ...value,
 });
 
-const nested = (fields: readonly string[], value: Json | undefined): Json => (isObject(value) ? withNullDefaults(fields, value) : (value ?? null));
+const nested = (fields: readonly string[], value: Json | undefined): Json =>
+  isObject(value) ? withNullDefaults(fields, value) : (value ?? null);
 
 function choice(value: Json): Json {
   return isObject(value) ? withNullDefaults(choiceFields, { ...value, message: nested(messageFields, value['message']) }) : value;
