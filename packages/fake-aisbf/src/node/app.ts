@@ -58,7 +58,7 @@ export function makeApp(node: FakeNode): Hono<Env> {
     const { method, path } = c.req;
     const authorization = c.req.header('authorization') ?? '';
     const decision = await authorize({ method, path, authorization }, settings, node.database);
-    if (!decision.letIn) return Response.json({ error: decision.error }, { status: decision.status });
+    if (!decision.isAllowed) return Response.json({ error: decision.error }, { status: decision.status });
     const { session } = decision;
     if (session.userId !== null && node.quirks.has('tier-fails') && !isTierExempt({ method, path })) {
       if (await node.database.hasTier(session.userId)) throw new Error("'DatabaseManager' object has no attribute 'get_user_usage'");

@@ -9,8 +9,8 @@ export interface Session extends Caller {
 }
 
 export type AuthDecision =
-  | { readonly letIn: true; readonly session: Session }
-  | { readonly letIn: false; readonly status: 401 | 403; readonly error: string };
+  | { readonly isAllowed: true; readonly session: Session }
+  | { readonly isAllowed: false; readonly status: 401 | 403; readonly error: string };
 
 export interface AuthRequest {
   readonly method: string;
@@ -26,7 +26,7 @@ export interface AuthSettings {
 }
 
 const anonymous: Session = { userId: null, tokenId: null, isGlobalToken: false, isAdmin: false };
-const refuse = (status: 401 | 403, error: string): AuthDecision => ({ letIn: false, status, error });
+const refuse = (status: 401 | 403, error: string): AuthDecision => ({ isAllowed: false, status, error });
 
 function isPublicPath({ method, path }: AuthRequest, settings: AuthSettings): boolean {
   if (path === '/' || path === '/favicon.ico') return true;
@@ -48,7 +48,7 @@ function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
   if (kind === 'mcp' && owner.scope === 'api') return refuse(403, 'This token does not have MCP access.');
   if (kind === 'api' && owner.scope === 'mcp') return refuse(403, 'This token does not have API access.');
   const { userId, tokenId } = owner;
-  return { letIn: true, session: { userId, tokenId, isGlobalToken: false, isAdmin: owner.role === 'admin' } };
+  return { isAllowed: true, session: { userId, tokenId, isGlobalToken: false, isAdmin: owner.role === 'admin' } };
 }
 
 /**
@@ -56,13 +56,13 @@ function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
  * @throws if the database fails; the client then gets a plain-text 500, even for an unknown token
  */
 export async function authorize(request: AuthRequest, settings: AuthSettings, database: NodeDatabase): Promise<AuthDecision> {
-  if (!settings.enabled || isPublicPath(request, settings)) return { letIn: true, session: anonymous };
+  if (!settings.enabled || isPublicPath(request, settings)) return { isAllowed: true, session: anonymous };
   const scheme = 'Bearer ';
   if (!request.authorization.startsWith(scheme)) return refuse(401, 'Missing or invalid Authorization header.');
   const token = request.authorization.slice(scheme.length);
   if (settings.tokens.some((known) => constantTimeEqual(known, token))) {
     if (/^\/(api|mcp)\/u\//.test(request.path)) return refuse(403, 'Global tokens cannot access user-specific endpoints.');
-    return { letIn: true, session: { ...anonymous, isGlobalToken: true, isAdmin: true } };
+    return { isAllowed: true, session: { ...anonymous, isGlobalToken: true, isAdmin: true } };
   }
   const owner = await database.tokenOwner(token);
   return owner === undefined ? refuse(403, 'Invalid authentication token') : authorizeUser(request, owner);

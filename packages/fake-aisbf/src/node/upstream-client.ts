@@ -18,7 +18,7 @@ export interface UpstreamCall {
   readonly provider: string;
   readonly method: 'GET' | 'POST';
   readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
   readonly timeoutMs: number;
 }

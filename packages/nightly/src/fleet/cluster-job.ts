@@ -9,11 +9,11 @@ export interface ClusterJob {
   /** Replaces the permissions of the cluster file. */
   readonly only?: readonly Allowance[] | undefined;
   /** Adds to the permissions of the cluster file. */
-  readonly allow?: readonly Allowance[] | undefined;
-  readonly check?: readonly string[] | undefined;
-  readonly skip?: readonly string[] | undefined;
+  readonly allow?: readonly Allowance[];
+  readonly check?: readonly string[];
+  readonly skip?: readonly string[];
   /** The value of `--proxy`. */
-  readonly proxy?: string | undefined;
+  readonly proxy?: string;
   readonly record?: string | undefined;
   readonly failOn: 'error' | 'warning';
   readonly timeoutMs?: number | undefined;

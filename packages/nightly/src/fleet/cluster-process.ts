@@ -14,7 +14,7 @@ const send = (message: ClusterMessage, done: () => void = () => undefined): void
 
 async function runJob(job: ClusterJob): Promise<ClusterAnswer> {
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
-  const cluster = { ...declared, name: job.name, ...(job.only === undefined ? {} : { allow: job.only }) };
+  const cluster = { ...declared, name: job.name, allow: job.only ?? declared.allow };
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
     cluster,

@@ -1,5 +1,5 @@
 import { type Interrupt, type Io, recordPath, shortPath } from 'aisbf-check/commands';
-import { limitAsync } from 'es-toolkit';
+import { limitAsync, pick } from 'es-toolkit';
 import type { FleetOptions } from '../commands/fleet-options.js';
 import type { ClusterJob } from './cluster-job.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
@@ -10,24 +10,16 @@ import { INTERRUPTED, runCluster } from './run-cluster.js';
 type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'proxy' | 'failOn' | 'timeout'>;
 
 /** The child process reads the cluster file itself, so the job contains no secrets. */
-function jobOf(
-  file: string,
-  { name, allow: only }: Member,
-  { allow, check, skip, proxy, failOn, timeout }: RunOptions,
-  io: Io,
-): ClusterJob {
+function jobOf(file: string, { name, allow: only }: Member, options: RunOptions, io: Io): ClusterJob {
   const record = recordPath(undefined, { name }, io);
   return {
     file,
     name,
-    failOn,
+    failOn: options.failOn,
     now: io.now().toISOString(),
     only,
-    allow,
-    check,
-    skip,
-    proxy,
-    timeoutMs: timeout,
+    ...pick(options, ['allow', 'check', 'skip', 'proxy']),
+    timeoutMs: options.timeout,
     record: record === undefined ? undefined : shortPath(record, io.cwd),
   };
 }

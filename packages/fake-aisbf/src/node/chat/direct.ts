@@ -16,7 +16,7 @@ export interface DirectChat {
   /** The id of the user who owns the provider, or null for a global provider. */
   readonly ownerId: number | null;
   /** The provider's configuration as the node first read it. Its endpoint is part of the cache key. */
-  readonly frozen: ProviderConfig | undefined;
+  readonly cachedConfig: ProviderConfig | undefined;
   readonly request: ChatRequest;
   /** Null if the node itself sends the chat (an autoselect's selection prompt). No usage is recorded then. */
   readonly caller: Caller | null;
@@ -56,7 +56,7 @@ function withoutPrefix(request: ChatRequest, providerId: string): ChatRequest {
 export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const { node, providerId, caller, request } = chat;
   const startedAt = performance.now();
-  const endpoint = endpointOf(chat.frozen);
+  const endpoint = endpointOf(chat.cachedConfig);
   const keyed = withoutPrefix(request, providerId);
   const cached = await readCached(node, keyed, endpoint);
   if (cached) return { kind: 'dict', body: cached };

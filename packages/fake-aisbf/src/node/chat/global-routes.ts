@@ -32,8 +32,8 @@ export function globalAutoselect({ node, request, caller }: RouteCall, id: strin
 }
 
 export function globalProvider({ node, request, caller }: RouteCall, providerId: string, model: string): Promise<ChatResult> {
-  const frozen = node.config.providers.get(providerId);
-  const chat = { node, providerId, ownerId: null, frozen, request: { ...request, model }, caller };
+  const cachedConfig = node.config.providers.get(providerId);
+  const chat = { node, providerId, ownerId: null, cachedConfig, request: { ...request, model }, caller };
   return request.stream ? directStream(chat) : directChat(chat);
 }
 

@@ -84,11 +84,11 @@ function callSelectionModel(
   if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: probeRequest, caller: anonymousCaller });
   const slash = selector.indexOf('/');
   const providerId = slash < 0 ? selector : selector.slice(0, slash);
-  const frozen = node.config.providers.get(providerId);
-  const model = slash < 0 ? frozen?.models?.[0]?.name : selector.slice(slash + 1);
-  if (frozen === undefined || model === undefined) return undefined;
+  const cachedConfig = node.config.providers.get(providerId);
+  const model = slash < 0 ? cachedConfig?.models?.[0]?.name : selector.slice(slash + 1);
+  if (cachedConfig === undefined || model === undefined) return undefined;
   const request = { ...probeRequest, model };
-  return directChat({ node, providerId, ownerId: null, frozen, request, caller: null });
+  return directChat({ node, providerId, ownerId: null, cachedConfig, request, caller: null });
 }
 
 async function select(

@@ -21,7 +21,7 @@ async function userProviderChat(call: RouteCall, id: string): Promise<ChatResult
   const providers = ownerId === null ? new Map() : await node.users.providers(ownerId);
   if (!providers.has(id)) throw new HttpError(400, `User provider '${id}' not found. Available: ${keysText(providers)}`);
   // The client cannot name a model, so the release sends the provider's id as the model.
-  const chat = { node, providerId: id, ownerId, frozen: providers.get(id), request: { ...request, model: id }, caller };
+  const chat = { node, providerId: id, ownerId, cachedConfig: providers.get(id), request: { ...request, model: id }, caller };
   return request.stream ? directStream(chat) : directChat(chat);
 }
 

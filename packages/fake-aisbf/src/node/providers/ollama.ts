@@ -63,13 +63,13 @@ function generateCall(parts: ProviderParts, request: ChatRequest, stream: boolea
   const { config } = parts;
   const options = {
     temperature: request.temperature ?? 1,
-    ...(request.maxTokens === undefined || request.maxTokens === null ? {} : { num_predict: request.maxTokens }),
+    num_predict: request.maxTokens ?? undefined,
   };
   return {
     provider: parts.id,
     method: 'POST',
     url: `${config.endpoint}/api/generate`,
-    ...(config.api_key ? { headers: { authorization: `Bearer ${config.api_key}` } } : {}),
+    headers: config.api_key ? { authorization: `Bearer ${config.api_key}` } : undefined,
     body: { model: request.model, prompt: promptOf(request), options, stream },
     timeoutMs,
   } as const;
