@@ -5,14 +5,14 @@ import { listens } from '../../packages/lab/src/faults/observe/tcp.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 
-/** Processes whose surroundings or command line name the lab's folder. */
+/** Returns the processes whose environment or command line contains the lab's folder. */
 function processesOf(folder: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     if (!/^\d+$/.test(pid) || Number(pid) === process.pid) return false;
     try {
       return ['environ', 'cmdline'].some((file) => readFileSync(`/proc/${pid}/${file}`, 'utf8').includes(folder));
     } catch {
-      // It ended, or is somebody else's.
+      // The process has exited, or belongs to another user.
       return false;
     }
   });
@@ -27,10 +27,10 @@ function portsOf(lab: Lab) {
   return [...wires, ...entries, lab.mysql.endpoint, lab.redis.endpoint, lab.upstreams.endpoint('alpha')];
 }
 
-describe('after a lab', () => {
-  it('nothing is left: no process, no port, no folder', async () => {
+describe('a stopped lab', () => {
+  it('leaves no process, port or folder behind', async () => {
     const lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-on-other-database-server', 'balancer-keeps-dead-node'] });
-    // This fault starts a proxy in this process and is never reverted, as a fault from the start is not.
+    // This fault starts a proxy in this process. Like a fault injected at startup, it is never reverted.
     await balancerRejectsEveryone.on(lab, '').inject();
     const folder = lab.internals.warden.dir;
     const ports = portsOf(lab);

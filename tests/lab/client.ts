@@ -3,7 +3,7 @@ import type { Lab } from '../../packages/lab/src/lab.js';
 import { type Reply, send } from '../../packages/lab/src/send.js';
 import { identityOf } from '../../packages/lab/src/spec/spec.js';
 
-/** A chat of an app: global tokens on /api/v1, users below their own path. */
+/** Sends a chat request as an app does: to /api/v1 with a global token, or to the user's own path. */
 export function chatAs(lab: Lab, url: string, identity: string, model: string, prompt: string = randomUUID()): Promise<Reply> {
   const { username } = identityOf(lab.spec, identity);
   const path = username === undefined ? '/api/v1' : `/api/u/${username}`;
@@ -13,7 +13,7 @@ export function chatAs(lab: Lab, url: string, identity: string, model: string, p
   });
 }
 
-/** A streamed chat: what came, piece by piece. */
+/** Sends a streaming chat request and returns the chunks as they arrived. */
 export async function streamAs(lab: Lab, url: string, identity: string, model: string): Promise<readonly string[]> {
   const response = await fetch(`${url}/api/v1/chat/completions`, {
     method: 'POST',
@@ -26,12 +26,12 @@ export async function streamAs(lab: Lab, url: string, identity: string, model: s
   return pieces;
 }
 
-/** Who asks for what, by the lab's routes. */
+/** Returns every pair of identity and model in the lab's routes. */
 export function modelsOf(lab: Lab): readonly { readonly identity: string; readonly model: string }[] {
   return lab.spec.routes.flatMap(({ identities, model }) => identities.map((identity) => ({ identity, model })));
 }
 
-/** The cluster file with its ports taken out. */
+/** Replaces the ports in a cluster file with a placeholder. */
 export function portless(clusterFile: string): string {
   return clusterFile.replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:PORT');
 }

@@ -30,20 +30,20 @@ const run = (...args: readonly string[]) => runWith({}, ...args);
 
 const node = (script: string): readonly string[] => ['--', process.execPath, '-e', script];
 
-/** Resolves with the text so far once it holds what is looked for. */
-function said(child: ChildProcess, what: RegExp): Promise<string> {
+/** Resolves with the stderr so far as soon as it matches the pattern. */
+function waitForStderr(child: ChildProcess, pattern: RegExp): Promise<string> {
   return new Promise((resolve, reject) => {
     let all = '';
     child.stderr?.on('data', (chunk: Buffer) => {
       all += chunk.toString();
-      if (what.test(all)) resolve(all);
+      if (pattern.test(all)) resolve(all);
     });
-    child.once('exit', () => reject(new Error(`Failed to wait for ${what}: it ended, saying ${all}. Please look there.`)));
+    child.once('exit', () => reject(new Error(`Failed to wait for ${pattern}: it ended, saying ${all}. Please look there.`)));
   });
 }
 
 describe('aisbf-check lab -- COMMAND', () => {
-  it("gives COMMAND's stdout and exit code, in the caller's folder, with every variable of the cluster file, written where it is asked to", async () => {
+  it("passes on stdout and exit code, runs in the caller's folder with all variables set, and honours --write-cluster", async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lab-command-'));
     const file = join(folder, 'cluster.yaml');
     const script = `
@@ -60,16 +60,16 @@ describe('aisbf-check lab -- COMMAND', () => {
     expect(JSON.parse(stdout).names).toBeGreaterThan(5);
   });
 
-  it('passes a signal on to COMMAND and leaves nothing behind', async () => {
+  it('forwards a signal to COMMAND and leaves nothing behind', async () => {
     const child = start(
       '--nodes',
       '1',
       ...node(
-        // It says that it is there only once it listens for the signal.
+        // The script prints its line only after it has installed the signal handler.
         "process.on('SIGTERM', () => process.exit(9)); setInterval(() => {}, 1000); console.error('in', process.env.AISBF_CHECK_CLUSTER)",
       ),
     );
-    const cluster = /^in (.*)$/m.exec(await said(child, /^in .*$/m))?.[1] ?? '';
+    const cluster = /^in (.*)$/m.exec(await waitForStderr(child, /^in .*$/m))?.[1] ?? '';
     expect(existsSync(cluster)).toBe(true);
     const ended = once(child, 'exit');
     child.kill('SIGTERM');
@@ -77,7 +77,7 @@ describe('aisbf-check lab -- COMMAND', () => {
     expect(existsSync(dirname(cluster))).toBe(false);
   });
 
-  it("sets what the playbook's commands are written with", async () => {
+  it("sets the variables that the playbook's commands use", async () => {
     const script =
       'for node in $NODES; do curl -sS "$node/health"; done; echo " $API_USER $REDIS_URL"; [ -n "$TOKEN" ] && [ -r "$MYSQL_LOGIN" ]';
     const { code, stdout } = await run('--nodes', '2', '--contract', 'playbook', '--', 'sh', '-c', script);
@@ -85,7 +85,7 @@ describe('aisbf-check lab -- COMMAND', () => {
     expect(code).toBe(0);
   });
 
-  it('runs a command of this tool by its own name', async () => {
+  it('runs an aisbf-check subcommand by its bare name', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lab-command-'));
     const record = join(folder, 'run.ndjson');
     const { code, stdout } = await run('--nodes', '1', '--', 'diagnose', '--check', 'node-health', '-o', 'short', '--record', record);
@@ -95,7 +95,7 @@ describe('aisbf-check lab -- COMMAND', () => {
     expect(code).toBe(0);
   });
 
-  it('says 127 where there is no such command', async () => {
+  it('exits 127 if the command does not exist', async () => {
     expect(await run('--nodes', '1', '--', 'no-such-command-here')).toMatchObject({
       code: 127,
       stdout: '',
@@ -105,13 +105,13 @@ describe('aisbf-check lab -- COMMAND', () => {
 });
 
 describe('aisbf-check lab without a command', () => {
-  it('stays until Ctrl-C; its environment file is for the owner only and goes with it', async () => {
+  it('runs until Ctrl-C, with an environment file that only the owner can read and that is removed on exit', async () => {
     const child = start('--nodes', '2');
-    const words = await said(child, /Ctrl-C/);
-    const env = /In another terminal: +\. (\S+)/.exec(words)?.[1] ?? '';
+    const stderr = await waitForStderr(child, /Ctrl-C/);
+    const env = /In another terminal: +\. (\S+)/.exec(stderr)?.[1] ?? '';
     expect((await stat(env)).mode & 0o777).toBe(0o600);
     expect(await readFile(env, 'utf8')).toMatch(/^export AISBF_CHECK_CLUSTER='/m);
-    expect(words).toMatch(/aisbf-2\s+http:/);
+    expect(stderr).toMatch(/aisbf-2\s+http:/);
     const ended = once(child, 'exit');
     child.kill('SIGINT');
     expect((await ended)[0]).toBe(0);
@@ -120,13 +120,13 @@ describe('aisbf-check lab without a command', () => {
 
   it('leaves nothing behind when it is killed', async () => {
     const child = start('--nodes', '1');
-    const env = /In another terminal: +\. (\S+)/.exec(await said(child, /Ctrl-C/))?.[1] ?? '';
+    const env = /In another terminal: +\. (\S+)/.exec(await waitForStderr(child, /Ctrl-C/))?.[1] ?? '';
     child.kill('SIGKILL');
     await expect.poll(() => existsSync(dirname(env)), { timeout: 20_000 }).toBe(false);
   });
 });
 
-describe('what COMMAND never sees', () => {
+describe('failures before COMMAND runs', () => {
   it.each([
     [['--fault', 'node-dwon'], /Did you mean node-down/],
     [['--fault', 'node-down:aisbf-9'], /aisbf-1, aisbf-2, aisbf-3/],
@@ -142,10 +142,10 @@ describe('what COMMAND never sees', () => {
     expect(stderr).toMatch(message);
   });
 
-  // No image can have that name, so nothing is fetched, and what this machine has makes no difference.
+  // This image name is invalid, so nothing is pulled and the local images make no difference.
   const noImage = { AISBF_CHECK_IMAGE_NODE: 'no name of an image' };
 
-  it('a lab that cannot start ends with 70 and says why', async () => {
+  it('exits 70 with the reason if the lab cannot start', async () => {
     const { code, stdout, stderr } = await runWith(noImage, '--engine', 'docker', ...node("console.log('ran')"));
     expect({ code, stdout }).toEqual({ code: 70, stdout: '' });
     expect(stderr).toMatch(

@@ -43,8 +43,8 @@ const imageOf = (role: Role): string => `\${${imageVariable(role)}:-${PUBLIC_IMA
 const publishedAt = (url: string, port: number): string => `${url.replace('http://', '')}:${port}`;
 
 describe('docker/compose.yaml', () => {
-  it('is valid by the schema of the Compose specification', () => {
-    // It names its dialect, and its parts, in ways that Ajv does not know.
+  it('matches the schema of the Compose specification', () => {
+    // Ajv does not understand the schema's `$schema` value or its `id` keywords.
     const { $schema: _dialect, ...schema } = z.record(z.string(), z.unknown()).parse(published);
     const validate = new Ajv2019({ strict: false, validateFormats: false }).removeKeyword('id').compile(schema);
     validate(document);
@@ -52,7 +52,7 @@ describe('docker/compose.yaml', () => {
     expect(validate({ services: { broken: { image: 7 } } })).toBe(false);
   });
 
-  it('is taken by Compose itself, where this machine has it', () => {
+  it('is accepted by Compose, if it is installed', () => {
     const programs = [['docker', 'compose'] as const, ['docker-compose'] as const];
     const found = programs.find(([program, ...words]) => spawnSync(program, [...words, 'version']).status === 0);
     if (found === undefined) return;
@@ -61,14 +61,14 @@ describe('docker/compose.yaml', () => {
     expect({ status, stderr }).toMatchObject({ status: 0 });
   });
 
-  it('has the parts of the lab, and what they need to be prepared', () => {
+  it('has the components of the lab and a service that prepares them', () => {
     expect(Object.keys(services).toSorted()).toEqual(
       ['mysql', 'redis', 'balancer', 'prepare', 'providers', ...nodes.map(({ id }) => id)].toSorted(),
     );
     expect(networks.front.ipam.config).toEqual([{ subnet: SUBNET }]);
   });
 
-  it("takes the lab's images, by the same variables", () => {
+  it("uses the lab's images and the same override variables", () => {
     expect(service('mysql').image).toBe(imageOf('mysql'));
     expect(service('redis').image).toBe(imageOf('redis'));
     expect(service('balancer').image).toBe(imageOf('nginx'));
@@ -93,7 +93,7 @@ describe('docker/compose.yaml', () => {
     expect(aliasesOf(service('providers'))?.aliases.toSorted()).toEqual([...spec.providers, ...own].map(({ host }) => host).toSorted());
   });
 
-  it('publishes on loopback, where its cluster file says', () => {
+  it('publishes ports on loopback, at the addresses in its cluster file', () => {
     expect(service('balancer').ports).toEqual([publishedAt(addresses.entry, 80)]);
     for (const { id } of nodes) expect(service(id).ports).toEqual([publishedAt(addresses.nodes[id] ?? '', NODE_PORT)]);
     expect(service('mysql').ports).toEqual([`${addresses.mysql.host}:${addresses.mysql.port}:${inside.mysql.port}`]);

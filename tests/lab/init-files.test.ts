@@ -12,11 +12,11 @@ import { withFault } from '../support/with-fault.js';
 
 type Responses = Readonly<Record<string, string>>;
 
-/** Parts of a file that `init` can write, as its variables. */
+/** The optional parts of a cluster file, as the environment variables from which `init` writes them. */
 const PARTS = {
   token: (lab: Lab): Responses => ({ AISBF_CHECK_TOKEN: lab.env['AISBF_TOKEN_OPS'] ?? '' }),
   user: (lab: Lab): Responses => ({ AISBF_CHECK_USER: 'admin', AISBF_CHECK_USER_TOKEN: lab.env['AISBF_TOKEN_ADMIN'] ?? '' }),
-  // A user's own provider: its endpoint is in the database.
+  // The endpoint of a user's own provider is stored in the database.
   ownRoute: (lab: Lab): Responses => ({
     AISBF_CHECK_USER: 'alice',
     AISBF_CHECK_USER_TOKEN: lab.env['AISBF_TOKEN_ALICE'] ?? '',
@@ -71,13 +71,13 @@ describe('a file that init writes', () => {
     const responses: Responses = { AISBF_CHECK_NODES: nodes, ...Object.assign({}, ...parts.map((part) => PARTS[part](lab))), ...more };
     const file = join(folder, 'aisbf-check.yaml');
     const text = clusterText(answersFromEnv(responses), 'schema.json');
-    // One that declares everything is taken as it is written.
+    // The file that declares everything is used unchanged.
     await writeFile(file, parts.includes('header') ? text : observedBriefly(text));
     const { document } = await runAndReplay({ cluster: file, env: responses, allow });
     return document;
   }
 
-  it.each(named)('with %s: a healthy cluster ends with 0, whatever is allowed', async (_name, parts) => {
+  it.each(named)('with %s: a healthy cluster exits 0 with any permissions', async (_name, parts) => {
     for (const allow of [[], ['spends', 'mutates']] as const) {
       const document = await diagnose(parts, allow);
       const wanted = parts.some((part) => part === 'user' || part === 'ownRoute') ? [] : ['coverage-too-small'];
@@ -87,7 +87,7 @@ describe('a file that init writes', () => {
     }
   });
 
-  it('of a balancer that calls its upstreams by names of its own accuses nobody', async () => {
+  it('gives no finding if the balancer uses its own names for the upstreams', async () => {
     lab.balancer.upstreams.put('opaque', (all) => all.map((one, index) => ({ ...one, name: `pod-${index}-x7f` })));
     try {
       const document = await diagnose(['token', 'user', 'header'], []);
@@ -99,7 +99,7 @@ describe('a file that init writes', () => {
     }
   });
 
-  it('does not give a clean bill to a node on SQLite: a warning without a user, the node by its name with one', async () => {
+  it('does not pass a node on SQLite: it warns without a user, and names the node with one', async () => {
     await withFault(lab, 'node-on-sqlite:aisbf-3', async () => {
       const without = await diagnose(['token'], []);
       expect(without).toMatchObject({ verdict: 'warn', exitCode: 0, findings: [{ id: 'coverage-too-small', severity: 'warning' }] });

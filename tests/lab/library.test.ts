@@ -41,14 +41,14 @@ describe('a failed test leaves nothing to the next one', () => {
     expect.fail('on purpose');
   });
 
-  test('this test gets the same lab as it started', async ({ lab }) => {
+  test('this test gets the same lab, reset to its initial state', async ({ lab }) => {
     expect(lab === brokenLab).toBe(true);
     for (const on of [undefined, 'aisbf-1', 'aisbf-2']) expect(await chatText(lab.clientOptions('ops', { on }))).toBe('It has shipped.');
     await expect(chatAsBob(lab)).rejects.toMatchObject({ status: 403 });
   });
 });
 
-test('a mistake is an error that names the nearest valid word', async ({ lab }) => {
+test('a typo is an error that suggests the nearest valid name', async ({ lab }) => {
   // @ts-expect-error The id is misspelt.
   await expect(lab.inject('node-lacks-rotaton')).rejects.toThrow('Did you mean node-lacks-rotation?');
   // @ts-expect-error The key is `on`.
@@ -62,7 +62,7 @@ test('a mistake is an error that names the nearest valid word', async ({ lab }) 
   expect(() => lab.clientOptions('ops', { on: 'aisbf_1' })).toThrow('Did you mean aisbf-1?');
 });
 
-test('the deprecated names give what their replacements give', ({ lab }) => {
+test('the deprecated names return the same values as their replacements', ({ lab }) => {
   for (const name of ['secrets', 'warden', 'tables', 'secondMysql', 'cluster', 'expected'] as const) {
     expect(lab[name]).toBe(lab.internals[name]);
   }

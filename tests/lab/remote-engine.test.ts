@@ -20,7 +20,7 @@ test.each([
   expect(await isRemoteHost(host)).toBe(isRemote);
 });
 
-/** Answers as a remote engine does through a forwarded port. @returns the value for DOCKER_HOST */
+/** Starts a server that responds like a remote engine behind a forwarded port. @returns the value for DOCKER_HOST */
 async function startForwardedEngine(): Promise<string> {
   const info = { OSType: 'linux', OperatingSystem: 'Debian', ServerVersion: '28.0.0' };
   const networks = [{ Name: 'bridge', IPAM: { Config: [{ Gateway: FOREIGN_ADDRESS }] } }];

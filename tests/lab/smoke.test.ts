@@ -1,4 +1,4 @@
-// One path through each command that starts a lab. tests/cli/smoke.test.ts has the other commands.
+// These tests run each command that starts a lab once. tests/cli/smoke.test.ts covers the other commands.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { aWorkspace } from '../cli/command-line.js';
@@ -17,7 +17,7 @@ test('lab runs a diagnosis against a fault, and reproduce finds that fault from 
   expect(JSON.parse(reproduced.stdout)).toMatchObject({ best: { faults: [FAULT], findsTheSame: true } });
 });
 
-test('score injects a fault and counts its diagnosis as right', async () => {
+test('score injects a fault and counts its diagnosis as correct', async () => {
   await using workspace = await aWorkspace();
   const { exitCode, stdout, stderr } = await workspace.run('score', '--engine', 'native', '--fault', FAULT, '--seed', '5', '--json');
   expect(exitCode, stderr).toBe(0);

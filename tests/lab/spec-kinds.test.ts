@@ -54,14 +54,14 @@ async function expectFailures(failures: readonly Failure[]): Promise<void> {
   expect(healthyDifferences(results.filter(({ status }) => status !== 'fail'))).toEqual([]);
 }
 
-/** Replaces the mistake in the files of eu-2. */
+/** Restarts eu-2 with this misconfiguration, which replaces the previous one. */
 async function misconfigure(mistake: (setup: NodeSetup) => NodeSetup): Promise<void> {
   const node = lab.node('eu-2');
   node.setup.put('mistake', mistake);
   await node.restart();
 }
 
-/** The rotation `sales` is gone, and `support` has a last resort that private data must not reach. */
+/** Removes the rotation `sales`, and gives `support` a fallback provider that private data must not reach. */
 function withWrongRotations(setup: NodeSetup): NodeSetup {
   const member = (provider_id: string, weight: number) => ({ provider_id, models: [{ name: 'chat-model', weight }] });
   return { ...setup, rotations: { support: { model_name: 'support', providers: [member('beta', 10), member('alpha', 1)] } } };

@@ -10,7 +10,7 @@ import { portOf } from '../../packages/fake-aisbf/src/net/port-hold.js';
 const ROOT = join(import.meta.dirname, '../..');
 const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');
 
-/** It stands for the user's production cluster. */
+/** This server stands in for the user's production cluster, which the lab must never contact. */
 const production = createServer((socket) => {
   connections += 1;
   socket.destroy();
@@ -58,14 +58,14 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-const lab = (words: string) =>
-  execa(process.execPath, [BIN, 'lab', '--engine', 'native', '--cluster', 'aisbf-check.yaml', ...words.split(' ')], {
+const lab = (args: string) =>
+  execa(process.execPath, [BIN, 'lab', '--engine', 'native', '--cluster', 'aisbf-check.yaml', ...args.split(' ')], {
     cwd: folder,
     reject: false,
   });
 
 describe('aisbf-check lab --cluster FILE', () => {
-  test("runs the user's specs and own checks, without the file's secrets and addresses", async () => {
+  test("runs the user's specs and custom checks without using the file's secrets and addresses", async () => {
     const { stdout, stderr, exitCode } = await lab('--script script.yaml -- diagnose --check specs,no-server-banner --json');
     expect(stderr).toContain('The fake providers give 2 responses taken from your expectations');
     expect(exitCode, stderr).toBe(1);

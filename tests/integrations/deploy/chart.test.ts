@@ -14,7 +14,7 @@ import { runProgram } from './support/programs.js';
 const SCHEMAS = `${join(root, 'fixtures/kubernetes-schemas')}/{{.ResourceKind}}{{.KindSuffix}}.json`;
 const kubeconform = (manifest: string) => runProgram('kubeconform', ['-strict', '-summary', '-schema-location', SCHEMAS], manifest);
 
-/** Every value of the chart that changes what is rendered. */
+/** Sets every chart value that changes the rendered manifest. */
 const MAX = {
   ...MIN,
   image: { ...MIN.image, tag: '1.2.3', pullSecrets: [{ name: 'registry' }] },
@@ -35,7 +35,7 @@ const MAX = {
   affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [] }] } } },
 };
 
-test('helm lint finds nothing', async () => {
+test('helm lint reports no problem', async () => {
   expect(await runProgram('helm', ['lint', '--strict', '--values', '-', chart], JSON.stringify(MAX))).toMatchObject({
     exitCode: 0,
     stdout: expect.stringContaining('0 chart(s) failed'),
@@ -43,9 +43,9 @@ test('helm lint finds nothing', async () => {
 });
 
 test.each([
-  ['the least values', MIN, 3],
-  ['all of them', MAX, 6],
-])('with %s every object fits the schemas of Kubernetes', async (_name, values, count) => {
+  ['the minimum values', MIN, 3],
+  ['all values', MAX, 6],
+])('with %s, every object matches the Kubernetes schemas', async (_name, values, count) => {
   const { stdout, stderr } = await template(values);
   expect(stderr).toBe('');
   expect((await kubeconform(stdout)).stdout).toContain(`${count} resources found parsing stdin - Valid: ${count}, Invalid: 0, Errors: 0`);
@@ -64,55 +64,55 @@ test.each([
   [{ image: MIN.image }, 'Please add --set-file clusterFile=aisbf-check.yaml, or name a ConfigMap'],
   [{ ...MIN, nightly: { scedule: '0 4 * * *' } }, "additional properties 'scedule' not allowed"],
   [{ ...MIN, image: { repository: 'registry.example/aisbf-check:1.2' } }, 'does not match pattern'],
-])('what cannot be installed is refused with the reason: %#', async (values, said) => {
-  expect(await template(values)).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringContaining(said) });
+])('rejects invalid values with the reason: %#', async (values, message) => {
+  expect(await template(values)).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
 });
 
-test('the default image is that of this release (else: raise appVersion in Chart.yaml)', () => {
+test('the default image has the version of this release (if not, raise appVersion in Chart.yaml)', () => {
   const { version } = z
     .object({ version: z.string() })
     .parse(JSON.parse(readFileSync(join(root, 'packages/aisbf-check/package.json'), 'utf8')));
   expect(parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8'))).toMatchObject({ appVersion: version });
 });
 
-test('an existing ConfigMap is what both the nightly run and the gate read', async () => {
+test('the nightly run and the gate both read an existing ConfigMap', async () => {
   const { stdout } = await template({ image: MIN.image, existingConfigMap: 'cluster', gate: { enabled: true } });
   const resources = resourcesIn(stdout);
   expect(resources.map(({ kind }) => kind).sort()).toEqual(['CronJob', 'Job', 'PersistentVolumeClaim']);
-  for (const one of resources.filter(({ kind }) => kind.endsWith('Job')))
-    expect(podOf(one).volumes).toContainEqual({ name: 'cluster-file', configMap: { name: 'cluster' } });
+  for (const job of resources.filter(({ kind }) => kind.endsWith('Job')))
+    expect(podOf(job).volumes).toContainEqual({ name: 'cluster-file', configMap: { name: 'cluster' } });
 });
 
-test('the manifest for those without Helm is what the chart renders (else: node scripts/plain-manifest.mjs)', async () => {
+test('the plain manifest equals the rendered chart (if not, run node scripts/plain-manifest.mjs)', async () => {
   const written = readFileSync(join(root, 'deploy/kubernetes/aisbf-check.yaml'), 'utf8');
   expect(written).toBe(plainManifest());
   expect((await kubeconform(written)).stdout).toContain('3 resources found parsing stdin - Valid: 3');
 });
 
-describe('what a pod runs', () => {
+describe('the pod command', () => {
   test.each([
     ['CronJob', 'history.sqlite'],
     ['Job', 'junit.xml'],
   ])('of the %s finds its cluster file and writes below its volume', async (kind, written) => {
     await using node = await startTinyNode();
-    await using place = await aWorkspace();
+    await using workspace = await aWorkspace();
     const { stdout } = await template({ ...MIN, clusterFile: tinyClusterFile([node]), gate: { enabled: true } });
     const resources = resourcesIn(stdout);
     const job = resources.find((one) => one.kind === kind);
     if (job === undefined) throw new Error(`there is no ${kind}`);
     const [{ args, env, workingDir, volumeMounts }] = podOf(job).containers;
-    // Its file system is a folder here: each volume is mounted at its place below it.
-    for (const { mountPath } of volumeMounts) await mkdir(join(place.folder, mountPath), { recursive: true });
+    // A folder stands in for the pod's file system, with a subfolder for each volume mount.
+    for (const { mountPath } of volumeMounts) await mkdir(join(workspace.folder, mountPath), { recursive: true });
     const config = resources.find(({ data, metadata }) => data !== undefined && metadata.name.endsWith('gate') === (kind === 'Job'));
-    for (const [name, text] of Object.entries(config?.data ?? {})) await place.write(join('etc/aisbf-check', name), text);
-    const variables = Object.fromEntries(env.map(({ name, value }) => [name, join(place.folder, value)]));
-    const ran = await execa(process.execPath, [join(root, 'packages/aisbf-check/bin/aisbf-check.js'), ...args], {
-      cwd: join(place.folder, workingDir),
+    for (const [name, text] of Object.entries(config?.data ?? {})) await workspace.write(join('etc/aisbf-check', name), text);
+    const variables = Object.fromEntries(env.map(({ name, value }) => [name, join(workspace.folder, value)]));
+    const result = await execa(process.execPath, [join(root, 'packages/aisbf-check/bin/aisbf-check.js'), ...args], {
+      cwd: join(workspace.folder, workingDir),
       env: { ...variables, PATH: process.env['PATH'] ?? '', HOME: '/nonexistent', TINY_TOKEN },
       extendEnv: false,
       reject: false,
     });
-    expect(ran).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tiny') });
-    expect(existsSync(join(place.folder, workingDir, 'reports', written))).toBe(true);
+    expect(result).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tiny') });
+    expect(existsSync(join(workspace.folder, workingDir, 'reports', written))).toBe(true);
   });
 });

@@ -11,19 +11,19 @@ const FAULTY = join(root, 'fixtures/records/0.99.87-n3-on-another-database.ndjso
 const HEALTHY = join(root, 'fixtures/records/0.99.87-healthy.ndjson');
 const rules = (name: string) => join(root, 'deploy/prometheus', name);
 
-let place: Workspace;
+let workspace: Workspace;
 let monitoring: Monitoring;
 beforeAll(async () => {
-  place = await aWorkspace();
+  workspace = await aWorkspace();
   monitoring = await startMonitoring();
 });
 afterAll(async () => {
   await monitoring?.[Symbol.asyncDispose]();
-  await place?.[Symbol.asyncDispose]();
+  await workspace?.[Symbol.asyncDispose]();
 });
 
 test.each(['openmetrics', 'openmetrics-summary'])('promtool accepts what --report %s writes', async (format) => {
-  const { stdout } = await place.run('judge', FAULTY, '--report', `${format}=-`);
+  const { stdout } = await workspace.run('judge', FAULTY, '--report', `${format}=-`);
   expect(stdout).toContain('aisbf_check_finding{');
   expect(await runProgram('promtool', ['check', 'metrics'], `${stdout}\n`)).toEqual({ exitCode: 0, stdout: '', stderr: '' });
 });
@@ -33,32 +33,32 @@ test('the alert rules pass their unit tests', async () => {
   expect(await runProgram('promtool', ['test', 'rules', rules('aisbf-check.rules.test.yaml')])).toMatchObject({ exitCode: 0 });
 });
 
-test('the text file collector of the node exporter takes the file', async () => {
-  await place.run('judge', HEALTHY, '--report', `openmetrics=${join(monitoring.textfiles, 'aisbf-check.prom')}`);
+test('the textfile collector of the node exporter reads the metrics file', async () => {
+  await workspace.run('judge', HEALTHY, '--report', `openmetrics=${join(monitoring.textfiles, 'aisbf-check.prom')}`);
   await expect.poll(() => monitoring.query('aisbf_check_exit_code{job="node"}')).toMatchObject([{ value: [expect.anything(), '0'] }]);
   expect(await monitoring.query('node_textfile_scrape_error')).toMatchObject([{ value: [expect.anything(), '0'] }]);
 });
 
-describe('a Pushgateway takes a run', () => {
+describe('after a run is pushed to a Pushgateway', () => {
   const push = (record: string) =>
-    place.run('judge', record, '--report', `openmetrics=${monitoring.pushgateway}/metrics/job/aisbf-check/instance/shop`);
+    workspace.run('judge', record, '--report', `openmetrics=${monitoring.pushgateway}/metrics/job/aisbf-check/instance/shop`);
 
-  test('and every query of the dashboard and of the rules finds something in it', async () => {
+  test('every dashboard query and every metric of the alert rules returns data', async () => {
     expect(await push(FAULTY)).toMatchObject({ exitCode: 1, stderr: '' });
-    const finds = (query: string) => expect.poll(() => monitoring.query(query), { message: query }).not.toEqual([]);
+    const expectData = (query: string) => expect.poll(() => monitoring.query(query), { message: query }).not.toEqual([]);
     const dashboard = z
       .object({ panels: z.array(z.object({ title: z.string(), targets: z.array(z.object({ expr: z.string() })).optional() })) })
       .parse(JSON.parse(readFileSync(join(root, 'deploy/grafana/aisbf-check.json'), 'utf8')));
     const queries = dashboard.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr.replaceAll('$cluster', '.*')));
     expect(queries.length).toBeGreaterThan(7);
-    for (const query of queries) await finds(query);
-    // Of a rule only what it compares: most of them find nothing now, as they should.
+    for (const query of queries) await expectData(query);
+    // Only the metrics of the rules are queried, because most rules correctly match nothing now.
     const names = new Set(readFileSync(rules('aisbf-check.rules.yaml'), 'utf8').match(/\baisbf_check_\w+/g));
     expect(names.size).toBeGreaterThan(2);
-    for (const name of names) await finds(name);
+    for (const name of names) await expectData(name);
   });
 
-  test('its alert names the cause, and ends when a later run is pushed that does not find it', async () => {
+  test('the alert names the root cause, and resolves when a healthy run is pushed', async () => {
     const causes = async () =>
       (await monitoring.firing()).filter(({ labels }) => labels['alertname'] === 'AisbfFinding').map(({ annotations }) => annotations);
     await expect.poll(causes).toEqual([

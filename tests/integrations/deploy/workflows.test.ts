@@ -11,49 +11,50 @@ const root = join(import.meta.dirname, '../../..');
 const read = (file: string): unknown => parse(readFileSync(join(root, file), 'utf8'));
 const action = actionSchema.parse(read('action.yml'));
 
-test('actionlint finds nothing in the workflows', () => {
+test('actionlint reports no problem in the workflows', () => {
   const { status, stdout, stderr } = spawnSync(program('actionlint'), ['-no-color'], { cwd: root, encoding: 'utf8' });
   expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
 });
 
-/** Read as if it stood in this repository, so that actionlint knows the inputs of what it uses. */
-const shown = [...readFileSync(join(root, 'docs/ci.md'), 'utf8').matchAll(/^```yaml\n(name: .*?)^```$/gms)].map(([, text = '']) =>
-  text
-    .replace('OWNER/aisbf-check/.github', './.github')
-    .replace('OWNER/aisbf-check@v1', './')
-    .replace(/(check\.yml)@v1/, '$1'),
+/** The workflows of docs/ci.md, rewritten to use local paths so that actionlint can check their inputs. */
+const documentedWorkflows = [...readFileSync(join(root, 'docs/ci.md'), 'utf8').matchAll(/^```yaml\n(name: .*?)^```$/gms)].map(
+  ([, text = '']) =>
+    text
+      .replace('OWNER/aisbf-check/.github', './.github')
+      .replace('OWNER/aisbf-check@v1', './')
+      .replace(/(check\.yml)@v1/, '$1'),
 );
 
-test('nor in those of docs/ci.md', () => {
-  expect(shown).toHaveLength(3);
-  for (const input of shown) {
-    const words = ['-no-color', '-stdin-filename', '.github/workflows/shown.yml', '-'];
-    const { status, stdout } = spawnSync(program('actionlint'), words, { cwd: root, input, encoding: 'utf8' });
+test('actionlint reports no problem in the workflows of docs/ci.md', () => {
+  expect(documentedWorkflows).toHaveLength(3);
+  for (const input of documentedWorkflows) {
+    const args = ['-no-color', '-stdin-filename', '.github/workflows/shown.yml', '-'];
+    const { status, stdout } = spawnSync(program('actionlint'), args, { cwd: root, input, encoding: 'utf8' });
     expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
   }
 });
 
-test('shellcheck finds nothing in the steps of the action, which actionlint does not read', () => {
+test('shellcheck reports no problem in the steps of the action, which actionlint does not read', () => {
   const scripts = action.runs.steps.flatMap(({ run }) => run ?? []);
   expect(scripts.length).toBeGreaterThan(1);
-  // SC2016: JavaScript stands in single quotes.
+  // SC2016 is excluded because the steps contain JavaScript in single quotes.
   for (const input of scripts) {
     const { status, stdout } = spawnSync(program('shellcheck'), ['--shell=bash', '--exclude=SC2016', '-'], { input, encoding: 'utf8' });
     expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
   }
 });
 
-test('no text of an input becomes script', () => {
+test('no input is interpolated into a script', () => {
   for (const { run } of action.runs.steps) expect(run ?? '').not.toContain('${{');
 });
 
-const called = z.object({
+const reusableWorkflowSchema = z.object({
   on: z.object({ workflow_call: z.object({ inputs: z.record(z.string(), z.object({ default: z.string() })) }) }),
   jobs: z.object({ check: z.object({ steps: z.array(z.object({ id: z.string().optional(), with: z.record(z.string(), z.unknown()) })) }) }),
 });
 
-test('the workflow for other repositories has every input of the action, with the same default', () => {
-  const { on, jobs } = called.parse(read('.github/workflows/check.yml'));
+test('the reusable workflow has every input of the action, with the same default', () => {
+  const { on, jobs } = reusableWorkflowSchema.parse(read('.github/workflows/check.yml'));
   const defaults = Object.fromEntries(Object.entries(action.inputs).map(([name, input]) => [name, input.default]));
   // Secrets have no defaults.
   const { variables, ...others } = defaults;

@@ -21,7 +21,7 @@ let lab: Lab;
 let receivers: Receivers;
 let tarballs: Awaited<ReturnType<typeof packInto>>;
 
-/** The variables of the lab's cluster file, as somebody writes them into a workflow. */
+/** Formats the variables of the lab's cluster file as a user writes them in a workflow. */
 const variables = (): string =>
   `${Object.entries(lab.env)
     .map(([name, value]) => `${name}=${value}`)
@@ -41,7 +41,7 @@ beforeAll(async () => {
     token: JOB_TOKEN,
     env: { ...npmEnv(), GITHUB_TOKEN: undefined },
   };
-  // Somebody else's repository: a cluster file and nothing else. The action's checkout is this one, which is built.
+  // The user's repository has only a cluster file. The action's checkout is this repository, which is already built.
   await execa('git', ['init', '--quiet', job.workspace]);
   const notify = `notify:\n  github: { repository: ops/cluster, token: "\${GITHUB_TOKEN}", api: "${receivers.url}" }\n`;
   await writeFile(inWorkspace('aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}\n${notify}`);
@@ -54,7 +54,7 @@ afterAll(async () => {
 });
 
 describe('the action in an empty repository', () => {
-  test('gate of a healthy cluster: passes, and shows no value of a variable', async () => {
+  test('gate passes on a healthy cluster, and logs no value of a variable', async () => {
     const { exitCode, log, summary, outputs } = await runAction(job, { variables: variables() });
     expect({ exitCode, log }).toMatchObject({ exitCode: 0 });
     expect(outputs).toEqual({ 'exit-code': '0', verdict: 'pass', cause: '', record: expect.stringMatching(/^reports\/.*\.ndjson$/) });
@@ -70,7 +70,7 @@ describe('the action in an empty repository', () => {
     }
   });
 
-  test('gate of a cluster with a fault: fails, and the cause is in annotation, summary, outputs and reports', async () => {
+  test('gate fails on a faulty cluster, with the root cause in the annotation, summary, outputs and reports', async () => {
     const { exitCode, log, summary, outputs } = await withFault(lab, 'node-down:aisbf-2', () => runAction(job, { variables: variables() }));
     expect({ exitCode, log }).toMatchObject({ exitCode: 1 });
     expect(outputs).toMatchObject({ 'exit-code': '1', verdict: 'fail', cause: expect.stringContaining('aisbf-2') });
@@ -83,22 +83,22 @@ describe('the action in an empty repository', () => {
     expect(existsSync(inWorkspace(outputs['record'] ?? ''))).toBe(true);
   });
 
-  test('nightly: opens one issue with the token of the job, and closes it', async () => {
-    const night = () => runAction(job, { command: 'nightly', variables: variables() });
-    const first = await withFault(lab, 'node-down:aisbf-2', night);
+  test('nightly opens one issue with the job token, and closes it after recovery', async () => {
+    const runNightly = () => runAction(job, { command: 'nightly', variables: variables() });
+    const first = await withFault(lab, 'node-down:aisbf-2', runNightly);
     expect(first).toMatchObject({ exitCode: 1, outputs: { cause: expect.stringContaining('aisbf-2') } });
     expect(receivers.issues).toMatchObject([{ title: first.outputs['cause'], state: 'open' }]);
     expect(receivers.received[0]?.headers.authorization).toBe(`token ${JOB_TOKEN}`);
-    // What the action keeps between two nights.
+    // The action keeps only the history file between two nightly runs.
     await cp(inWorkspace('reports/history.sqlite'), join(folder, 'history.sqlite'));
     await rm(inWorkspace('reports'), { recursive: true });
     await mkdir(inWorkspace('reports'));
     await cp(join(folder, 'history.sqlite'), inWorkspace('reports/history.sqlite'));
-    expect(await night()).toMatchObject({ exitCode: 0 });
+    expect(await runNightly()).toMatchObject({ exitCode: 0 });
     expect(receivers.issues).toMatchObject([{ state: 'closed' }]);
   });
 
-  test('takes tarballs, and options of the command', async () => {
+  test('accepts tarballs and command options', async () => {
     await mkdir(inWorkspace('tools'));
     await cp(tarballs['aisbf-check'], inWorkspace('tools/aisbf-check.tgz'));
     const inputs = { packages: './tools/*.tgz', options: '--check node-health --node aisbf-1', variables: variables() };
@@ -107,23 +107,23 @@ describe('the action in an empty repository', () => {
     expect(checks.map(({ id }) => id)).toEqual(['node-health']);
   });
 
-  test('takes the aisbf-check of the project if there is one', async () => {
+  test('uses the aisbf-check that the project has installed', async () => {
     await rename(join(job.temporary, 'aisbf-check', 'node_modules'), inWorkspace('node_modules'));
     await rm(join(job.temporary, 'aisbf-check'), { recursive: true });
     const inputs = { options: '--check node-health', variables: variables() };
-    // A checkout with nothing but the action's file cannot be built.
+    // A checkout that has only action.yml cannot be built.
     const action = join(folder, 'bare-action');
     await cp(join(job.action, 'action.yml'), join(action, 'action.yml'));
     expect(await runAction({ ...job, action }, inputs)).toMatchObject({ exitCode: 0, outputs: { verdict: 'pass' } });
   });
 
-  test('takes a command that starts aisbf-check, as its input meant at first', async () => {
+  test('still accepts a command line that starts aisbf-check as the input command', async () => {
     const inputs = { command: 'npx --no-install aisbf-check', options: '--check node-health', variables: variables() };
     expect(await runAction(job, inputs)).toMatchObject({ exitCode: 0, outputs: { 'exit-code': '0', verdict: 'pass' } });
     expect(existsSync(join(job.temporary, 'aisbf-check'))).toBe(false);
   });
 
-  test('at its earlier path it has its earlier inputs, output and files', async () => {
+  test('keeps its earlier inputs, output and files at its earlier path', async () => {
     const earlier: Job = {
       ...job,
       action: join(job.action, '.github/actions/gate'),
@@ -142,22 +142,22 @@ describe('the action in an empty repository', () => {
     const command = 'node node_modules/aisbf-check/bin/aisbf-check.js --debug';
     const down = () => runAction(earlier, { command, cluster: 'aisbf-check.yaml', allow: 'spends', 'fail-on': 'warning' });
     expect(await withFault(lab, 'node-down:aisbf-2', down)).toMatchObject({ exitCode: 1, outputs: { 'exit-code': '1' } });
-    const lost = await runAction(earlier, { cluster: 'nowhere.yaml' });
-    expect(lost).toMatchObject({
+    const missingFile = await runAction(earlier, { cluster: 'nowhere.yaml' });
+    expect(missingFile).toMatchObject({
       exitCode: 78,
       outputs: { 'exit-code': '78' },
       summary: expect.stringContaining('could not run (exit code 78)'),
     });
   });
 
-  test('says in annotation and summary why it could not run', async () => {
+  test('explains in the annotation and the summary why it could not run', async () => {
     const { exitCode, log, summary, outputs } = await runAction(job, { cluster: 'nowhere.yaml' });
     expect({ exitCode, outputs }).toEqual({ exitCode: 78, outputs: { 'exit-code': '78', verdict: '', cause: '', record: '' } });
     expect(log).toMatch(/^::error title=aisbf-check could not run \(exit code 78\)::Failed to .*nowhere\.yaml/m);
     expect(summary).toMatch(/^## aisbf-check could not run \(exit code 78\)\n\n```text\nFailed to .*nowhere\.yaml/);
   });
 
-  test('names the line of variables that it cannot read, not its text', async () => {
+  test('reports the number of a malformed line of variables, not its text', async () => {
     const { exitCode, log } = await runAction(job, { variables: 'A=1\n\nsecret-without-a-name\n' });
     expect({ exitCode, log }).toEqual({ exitCode: 1, log: expect.stringContaining('line 3 is not NAME=VALUE') });
     expect(log).not.toContain('secret-without-a-name');

@@ -22,13 +22,13 @@ export const actionSchema = z.object({
   }),
 });
 
-/** What the runner reads and sets beside a step, as far as the action's own steps can tell. */
+/** The part of a GitHub job that the action's shell steps can observe. */
 export interface Job {
   /** The checked-out repository, where steps run. */
   readonly workspace: string;
   /** The folder of the action's own repository. */
   readonly action: string;
-  /** Survives the steps of a job. */
+  /** A temporary folder that all steps of the job share. */
   readonly temporary: string;
   readonly token: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -36,13 +36,13 @@ export interface Job {
 
 export interface Ended {
   readonly exitCode: number;
-  /** Everything that the steps printed, in order: workflow commands may be in both streams. */
+  /** Holds stdout and stderr of all steps in order, because workflow commands may appear in both. */
   readonly log: string;
   readonly summary: string;
   readonly outputs: Readonly<Record<string, string>>;
 }
 
-/** The simple form: one NAME=VALUE a line. */
+/** Parses a GITHUB_OUTPUT file in the simple format, with one NAME=VALUE per line. */
 const readOutputs = (text: string): readonly (readonly [string, string])[] =>
   text
     .split('\n')
@@ -50,8 +50,8 @@ const readOutputs = (text: string): readonly (readonly [string, string])[] =>
     .map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]);
 
 /**
- * Runs the shell steps of a composite action as GitHub's runner does: inputs and contexts filled in, bash with the runner's options, and
- * one file each for outputs and summary. Steps that use other actions need GitHub, and are left to it.
+ * Runs the shell steps of a composite action as GitHub's runner does: it fills in inputs and contexts, runs bash with the runner's
+ * options, and provides the output and summary files. Steps that use other actions need GitHub and are skipped.
  */
 export async function runAction(job: Job, inputs: Readonly<Record<string, string>>): Promise<Ended> {
   const action = actionSchema.parse(parse(await readFile(join(job.action, 'action.yml'), 'utf8')));

@@ -28,7 +28,7 @@ const workflow = z.object({
   }),
 });
 
-test('the workflow gate.yml hands its inputs and secrets to the action that it brings along', () => {
+test('gate.yml passes its inputs and secrets to the action that it checks out', () => {
   const { on, jobs } = workflow.parse(read('.github/workflows/gate.yml'));
   const { inputs, secrets } = on.workflow_call;
   expect(Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.default]))).toEqual({

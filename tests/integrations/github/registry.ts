@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 
-/** A package registry that has no package, and remembers what it was asked for. */
+/** An empty package registry that records the requested paths. */
 export interface Registry extends AsyncDisposable {
   readonly url: string;
   readonly requested: readonly string[];

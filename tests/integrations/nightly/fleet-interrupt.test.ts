@@ -6,14 +6,14 @@ import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.
 
 const tool = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
 
-it('Ctrl-C ends the cluster that runs, starts no other, and still prints the table', async () => {
-  await using place = await aWorkspace();
+it('Ctrl-C stops the running cluster, starts no other, and still prints the table', async () => {
+  await using workspace = await aWorkspace();
   await using silent = await startTinyNode({ silentOn: '/api/models' });
   for (const name of ['first', 'second'])
-    await place.write(`${name}.yaml`, tinyClusterFile([silent]).replace('name: tiny', `name: ${name}`));
-  await place.write('fleet.yaml', 'clusters: [first.yaml, second.yaml]\n');
+    await workspace.write(`${name}.yaml`, tinyClusterFile([silent]).replace('name: tiny', `name: ${name}`));
+  await workspace.write('fleet.yaml', 'clusters: [first.yaml, second.yaml]\n');
   const child = execa(process.execPath, [tool, 'fleet', 'fleet.yaml', '--jobs', '1'], {
-    cwd: place.folder,
+    cwd: workspace.folder,
     env: { TINY_TOKEN },
     reject: false,
   });
@@ -25,14 +25,14 @@ it('Ctrl-C ends the cluster that runs, starts no other, and still prints the tab
   expect(stdout).toMatch(/^ +second +NOT RUN .*interrupted before it began$/m);
 });
 
-it('a process that is killed is a line of the table', async () => {
-  await using place = await aWorkspace();
+it('reports a killed process as a row of the table', async () => {
+  await using workspace = await aWorkspace();
   await using node = await startTinyNode();
-  await place.write('well/aisbf-check.yaml', tinyClusterFile([node]));
-  await place.write('killed/aisbf-check.yaml', tinyClusterFile([node]).replace('name: tiny', 'name: killed'));
-  await place.write('killed/checks/kill.ts', "process.kill(process.pid, 'SIGKILL');\n");
-  await place.write('fleet.yaml', 'clusters: ["*/aisbf-check.yaml"]\n');
-  const { exitCode, stdout } = await place.run('fleet', 'fleet.yaml', '--check', 'node-health');
+  await workspace.write('well/aisbf-check.yaml', tinyClusterFile([node]));
+  await workspace.write('killed/aisbf-check.yaml', tinyClusterFile([node]).replace('name: tiny', 'name: killed'));
+  await workspace.write('killed/checks/kill.ts', "process.kill(process.pid, 'SIGKILL');\n");
+  await workspace.write('fleet.yaml', 'clusters: ["*/aisbf-check.yaml"]\n');
+  const { exitCode, stdout } = await workspace.run('fleet', 'fleet.yaml', '--check', 'node-health');
   expect(exitCode).toBe(2);
   expect(stdout).toMatch(/^ +killed +NOT RUN .*its process ended with SIGKILL$/m);
   expect(stdout).toMatch(/^ +tiny +PASS\b/m);

@@ -4,15 +4,15 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { aWorkspace, type Workspace } from '../../cli/command-line.js';
 import { copyRecords } from './many-records.js';
 
-let place: Workspace;
+let workspace: Workspace;
 beforeAll(async () => {
-  place = await aWorkspace();
+  workspace = await aWorkspace();
 });
-afterAll(() => place[Symbol.asyncDispose]());
+afterAll(() => workspace[Symbol.asyncDispose]());
 
-it('fifty clusters, and the bug of a release that twelve of them run: one line with their names', async () => {
+it('reports a release bug in 12 of 50 clusters once, with their names', async () => {
   const numbers = Array.from({ length: 50 }, (_, at) => at + 1);
-  const folder = join(place.folder, 'records');
+  const folder = join(workspace.folder, 'records');
   await mkdir(folder);
   await copyRecords(
     folder,
@@ -21,7 +21,7 @@ it('fifty clusters, and the bug of a release that twelve of them run: one line w
       from: at <= 12 ? '0.99.92-as-released' : at % 10 === 0 ? '0.99.87-n3-on-another-database' : '0.99.87-healthy',
     })),
   );
-  const { exitCode, stdout } = await place.run('fleet', '--from', 'records');
+  const { exitCode, stdout } = await workspace.run('fleet', '--from', 'records');
   expect(exitCode).toBe(1);
   expect(stdout.split('\n').filter((line) => / (?:FAIL|PASS) /.test(line))).toHaveLength(50);
   const [first, second] = stdout.split(/^#\d {2}/m).slice(1);

@@ -6,27 +6,27 @@ import { aWorkspace, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type Receivers, startReceivers } from './receivers.js';
 
-let place: Workspace;
+let workspace: Workspace;
 let healthy: readonly TinyNode[];
 let failing: TinyNode;
 let receivers: Receivers;
 
-/** A cluster whose last node is well, or has no listing. Its nodes have names of their own. */
+/** Returns a cluster file with unique node ids. Unless `isHealthy` is set, its last node fails to list models. */
 const clusterFile = (name: string, isHealthy: boolean): string =>
   tinyClusterFile([...healthy.slice(0, 2), ...(isHealthy ? healthy.slice(2) : [failing])])
     .replace('name: tiny', `name: ${name}`)
     .replaceAll(/id: n(\d)/g, `id: ${name}-$1`);
 
 beforeAll(async () => {
-  place = await aWorkspace();
+  workspace = await aWorkspace();
   healthy = [await startTinyNode(), await startTinyNode(), await startTinyNode()];
   failing = await startTinyNode({ models: false });
   receivers = await startReceivers();
   const regions = { eu: false, us: true } as const;
   for (const [region, isHealthy] of Object.entries(regions))
-    for (const at of [1, 2, 3]) await place.write(`clusters/${region}/${region}-${at}.yaml`, clusterFile(`${region}-${at}`, isHealthy));
-  await place.write('broken.yaml', 'name: broken\nnodes: 3\n');
-  await place.write(
+    for (const at of [1, 2, 3]) await workspace.write(`clusters/${region}/${region}-${at}.yaml`, clusterFile(`${region}-${at}`, isHealthy));
+  await workspace.write('broken.yaml', 'name: broken\nnodes: 3\n');
+  await workspace.write(
     'fleet.yaml',
     `name: shops
 clusters:
@@ -40,14 +40,14 @@ notify: { slack: "\${SLACK}" }
 afterAll(async () => {
   for (const node of [...healthy, failing]) await node[Symbol.asyncDispose]();
   await receivers[Symbol.asyncDispose]();
-  await place[Symbol.asyncDispose]();
+  await workspace[Symbol.asyncDispose]();
 });
 
-const fleet = (...options: readonly string[]) => place.runWith({ SLACK: `${receivers.url}/slack` }, 'fleet', 'fleet.yaml', ...options);
+const fleet = (...options: readonly string[]) => workspace.runWith({ SLACK: `${receivers.url}/slack` }, 'fleet', 'fleet.yaml', ...options);
 const messages = (): readonly unknown[] => receivers.received.map(({ body }) => JSON.parse(body));
 
 describe('a fleet', () => {
-  it('is one table: a line for each cluster, and a cause once, with the region that has it', async () => {
+  it('prints one row per cluster, and each root cause once with the affected region', async () => {
     const { exitCode, stdout, stderr } = await fleet('--report', 'html=fleet.html');
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^ +result +region +causes\n +eu-1 +FAIL +eu +#1 #2\n[\s\S]*\n +us-3 +WARN +us +#2\n/);
@@ -57,13 +57,13 @@ describe('a fleet', () => {
     );
     expect(stdout).toMatch(/^ +correlates +with region eu: 3 of 3 clusters; 0 of 3 others$/m);
     expect(stdout).toMatch(/\nFAIL {2}7 clusters: 3 fail, 1 not run, 3 passed; 2 causes$/);
-    expect(await readFile(join(place.folder, 'fleet.html'), 'utf8')).toMatch(
+    expect(await readFile(join(workspace.folder, 'fleet.html'), 'utf8')).toMatch(
       /<article class="error" id="cause-1">[\s\S]*<h2>Clusters<\/h2>/,
     );
     expect(stderr.split('\n').filter((line) => /^\d\/7 /.test(line))).toHaveLength(7);
   });
 
-  it('is one document for programs, which its schema accepts', async () => {
+  it('prints one JSON document that matches its schema', async () => {
     const { exitCode, stdout } = await fleet('--json', '--check', 'node-models', '--jobs', '2');
     expect(exitCode).toBe(1);
     const document = fleetDocumentSchema.parse(JSON.parse(stdout));
@@ -74,7 +74,7 @@ describe('a fleet', () => {
     expect(document.causes).toMatchObject([{ finding: 'failures-correlate-with-node', evaluated: 6 }]);
   });
 
-  it('sends one message for a cause, not one for each cluster, and one of its own for a narrowed run', () => {
+  it('sends one message per root cause, not per cluster, and a separate one for a filtered run', () => {
     const cause = 'Failures correlate with a node \\(3 clusters\\)\\n[\\s\\S]*\\nClusters: eu-1, eu-2, eu-3\\n';
     expect(messages()).toMatchObject(
       ['New in shops: ', 'New in shops --check node-models: '].map((title) => ({
@@ -83,22 +83,22 @@ describe('a fleet', () => {
     );
   });
 
-  it('judges the latest records again without a request, with or without the file', async () => {
+  it('re-evaluates the latest records without a request, with or without the fleet file', async () => {
     const before = healthy.map(({ requests }) => requests.length);
-    const [all, named] = [await place.run('fleet', '--from', 'reports', '--json'), await fleet('--from', 'reports', '--json')];
+    const [all, named] = [await workspace.run('fleet', '--from', 'reports', '--json'), await fleet('--from', 'reports', '--json')];
     expect([all.exitCode, named.exitCode, healthy.map(({ requests }) => requests.length)]).toEqual([1, 1, before]);
     expect(fleetDocumentSchema.parse(JSON.parse(all.stdout)).clusters).toHaveLength(6);
     expect(fleetDocumentSchema.parse(JSON.parse(named.stdout)).causes[0]).toMatchObject({ correlations: [{ labels: ['region eu'] }] });
   });
 
-  it('says that a cause is resolved when it is in every cluster, and keeps the history of each', async () => {
-    for (const at of [1, 2, 3]) await place.write(`clusters/eu/eu-${at}.yaml`, clusterFile(`eu-${at}`, true));
+  it('reports a root cause as resolved once every cluster has recovered, and keeps a history per cluster', async () => {
+    for (const at of [1, 2, 3]) await workspace.write(`clusters/eu/eu-${at}.yaml`, clusterFile(`eu-${at}`, true));
     expect(await fleet()).toMatchObject({
       exitCode: 2,
       stdout: expect.stringMatching(/\nINCONCLUSIVE {2}7 clusters: 1 not run, 6 passed; 1 cause$/),
     });
     expect(messages()).toMatchObject([{}, {}, { text: expect.stringMatching(/^Resolved in shops: /) }]);
-    const { stdout } = await place.run('history', '--cluster-name', 'eu-2');
+    const { stdout } = await workspace.run('history', '--cluster-name', 'eu-2');
     expect(stdout).toMatch(/^eu-2: 2 runs [\s\S]*^RESOLVED +error +Failures correlate with node eu-2-3 /m);
   });
 });

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { SMTPServer } from 'smtp-server';
 
-/** A request that a webhook, PagerDuty or GitHub got. */
+/** A request that the webhook, PagerDuty or GitHub receiver got. */
 export interface Received {
   readonly method: string;
   readonly path: string;
@@ -19,14 +19,14 @@ interface Issue {
   state: string;
 }
 
-/** Everyone who can be told, on this machine. */
+/** Loopback receivers for every notification channel. */
 export interface Receivers extends AsyncDisposable {
   readonly url: string;
   readonly smtp: string;
   readonly received: Received[];
   readonly mails: string[];
   readonly issues: Issue[];
-  /** How many requests are refused with 500 from now on. */
+  /** Rejects the next `count` requests with HTTP 500. */
   refuse(count: number): void;
 }
 
@@ -39,21 +39,21 @@ export async function startReceivers(): Promise<Receivers> {
   const issues: Issue[] = [];
   let refusals = 0;
   const server = createServer(async (request, response) => {
-    const one = { method: request.method ?? '', path: request.url ?? '', headers: request.headers, body: await text(request) };
-    const answer = (status: number, body: unknown): void =>
+    const incoming = { method: request.method ?? '', path: request.url ?? '', headers: request.headers, body: await text(request) };
+    const respond = (status: number, body: unknown): void =>
       void response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (refusals > 0) {
       refusals -= 1;
-      return answer(500, { message: 'not now' });
+      return respond(500, { message: 'not now' });
     }
-    received.push(one);
-    if (!one.path.startsWith('/repos/')) return answer(202, {});
-    const [, number] = /\/issues\/(\d+)/.exec(one.path) ?? [];
+    received.push(incoming);
+    if (!incoming.path.startsWith('/repos/')) return respond(202, {});
+    const [, number] = /\/issues\/(\d+)/.exec(incoming.path) ?? [];
     const issue = issues.find((known) => String(known.number) === number);
-    if (one.method === 'GET') return answer(200, issues);
-    if (one.method === 'PATCH' && issue !== undefined) return answer(200, Object.assign(issue, JSON.parse(one.body)));
-    if (issue === undefined) issues.push({ state: 'open', ...JSON.parse(one.body), number: issues.length + 1 });
-    answer(201, {});
+    if (incoming.method === 'GET') return respond(200, issues);
+    if (incoming.method === 'PATCH' && issue !== undefined) return respond(200, Object.assign(issue, JSON.parse(incoming.body)));
+    if (issue === undefined) issues.push({ state: 'open', ...JSON.parse(incoming.body), number: issues.length + 1 });
+    respond(201, {});
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { S3rver } from '../../../tools/test-deps/s3rver.js';
 
-/** A server that speaks the protocol of S3 and knows one account. */
+/** An S3-compatible server with one account. */
 export interface S3Server extends AsyncDisposable {
-  /** The variables that lead the SDK there. */
+  /** The environment variables that point the AWS SDK at this server. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Name and key of that account. */
+/** The account uses this as both its access key id and its secret key. */
 const ACCOUNT = 'S3RVER';
 
 export async function startS3Server(bucket: string): Promise<S3Server> {

@@ -5,33 +5,33 @@ import { aWorkspace, type Ran, type Workspace } from '../../cli/command-line.js'
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type Receivers, startReceivers } from './receivers.js';
 
-/** A cluster of which one node has no listing, and a healthy one elsewhere that has its name: so has a lab that was started from a record. */
-let place: Workspace;
+/** One node of the cluster fails to list models. Its healthy twin has the same name, as a lab started from a record does. */
+let workspace: Workspace;
 let receivers: Receivers;
 let nodes: readonly TinyNode[];
 let twins: readonly TinyNode[];
 
 beforeAll(async () => {
-  place = await aWorkspace();
+  workspace = await aWorkspace();
   receivers = await startReceivers();
   nodes = [await startTinyNode(), await startTinyNode(), await startTinyNode({ models: false })];
   twins = [await startTinyNode(), await startTinyNode(), await startTinyNode()];
   const notify = 'notify:\n  slack: "$' + '{SLACK}"\n';
-  await place.write('aisbf-check.yaml', `${tinyClusterFile(nodes)}${notify}`);
-  await place.write('twin.yaml', `${tinyClusterFile(twins)}${notify}`);
+  await workspace.write('aisbf-check.yaml', `${tinyClusterFile(nodes)}${notify}`);
+  await workspace.write('twin.yaml', `${tinyClusterFile(twins)}${notify}`);
 });
 afterAll(async () => {
   for (const node of [...nodes, ...twins]) await node[Symbol.asyncDispose]();
   await receivers[Symbol.asyncDispose]();
-  await place[Symbol.asyncDispose]();
+  await workspace[Symbol.asyncDispose]();
 });
 
-const run = (...words: readonly string[]): Promise<Ran> => place.runWith({ SLACK: `${receivers.url}/slack` }, ...words);
-const page = (): Promise<string> => readFile(join(place.folder, 'reports', 'report.html'), 'utf8');
+const run = (...words: readonly string[]): Promise<Ran> => workspace.runWith({ SLACK: `${receivers.url}/slack` }, ...words);
+const page = (): Promise<string> => readFile(join(workspace.folder, 'reports', 'report.html'), 'utf8');
 const recordsOfCluster = async (): Promise<readonly string[]> =>
-  (await readdir(join(place.folder, 'reports'))).filter((name) => name.endsWith('.ndjson')).toSorted();
+  (await readdir(join(workspace.folder, 'reports'))).filter((name) => name.endsWith('.ndjson')).toSorted();
 
-it('a lab of its name, a narrowed run and a replay leave history, page, messages and last-green of a cluster as they are', async () => {
+it('a lab with the same name, a filtered run and a replay do not affect the history, report, messages or last-green of a cluster', async () => {
   expect((await run('nightly')).exitCode).toBe(1);
   const [record = ''] = await recordsOfCluster();
   const before = await page();
@@ -57,16 +57,16 @@ it('a lab of its name, a narrowed run and a replay leave history, page, messages
   });
 });
 
-it('replay sends nothing to another cluster unless that is meant', async () => {
+it('replay sends nothing to another cluster without --other-cluster', async () => {
   const [record = ''] = await recordsOfCluster();
-  const asked = () => twins.reduce((sum, { requests }) => sum + requests.length, 0);
-  const before = asked();
+  const countRequests = () => twins.reduce((sum, { requests }) => sum + requests.length, 0);
+  const before = countRequests();
   expect(await run('replay', join('reports', record), '--cluster', 'twin.yaml')).toMatchObject({
     exitCode: 64,
     stdout: '',
     stderr: expect.stringMatching(/^Failed to replay the record: it is of tiny at .*twin\.yaml names tiny at .*--other-cluster/m),
   });
-  expect(asked()).toBe(before);
-  const meant = await run('replay', join('reports', record), '--cluster', 'twin.yaml', '--other-cluster');
-  expect(meant).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^FIXED/) });
+  expect(countRequests()).toBe(before);
+  const confirmed = await run('replay', join('reports', record), '--cluster', 'twin.yaml', '--other-cluster');
+  expect(confirmed).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^FIXED/) });
 });

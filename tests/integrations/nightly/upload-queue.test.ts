@@ -5,12 +5,12 @@ import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
 import { uploadRecords } from '../../../packages/nightly/src/storage/upload-records.js';
 import { aWorkspace } from '../../cli/command-line.js';
 
-test('a record waits for the next run if a file of the credentials is missing; a deleted record does not', async () => {
-  await using place = await aWorkspace();
+test('a record stays queued if a credentials file is missing, but a deleted record does not', async () => {
+  await using workspace = await aWorkspace();
   using store = new HistoryStore(':memory:');
-  const files = [await place.write('kept.ndjson', '{}'), 'deleted.ndjson'];
-  const bucket = { put: () => access(join(place.folder, 'web-identity-token')) };
-  const upload = { folder: place.folder, files, place: { bucket: 'records', prefix: '' } };
+  const files = [await workspace.write('kept.ndjson', '{}'), 'deleted.ndjson'];
+  const bucket = { put: () => access(join(workspace.folder, 'web-identity-token')) };
+  const upload = { folder: workspace.folder, files, place: { bucket: 'records', prefix: '' } };
   await uploadRecords(upload, bucket, store, { stderr: { write: () => true } });
   expect(store.uploads('s3://records/')).toEqual(['kept.ndjson']);
 });

@@ -8,13 +8,18 @@ import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.
 
 const CTRL_C = '\x03';
 
-test('watch shows the state, writes what changes, and ends with a record', async () => {
-  await using place = await aWorkspace();
+test('watch shows the state, prints each change, and writes a record on exit', async () => {
+  await using workspace = await aWorkspace();
   await using one = await startTinyNode();
   const two = await startTinyNode();
-  await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
-  const terminal = inTerminal(place.folder, { TINY_TOKEN }, ['watch', '--every', '1s', '--check', 'node-health,node-models'], 'changes');
-  const changes = () => readFileSync(join(place.folder, 'changes'), 'utf8');
+  await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
+  const terminal = inTerminal(
+    workspace.folder,
+    { TINY_TOKEN },
+    ['watch', '--every', '1s', '--check', 'node-health,node-models'],
+    'changes',
+  );
+  const changes = () => readFileSync(join(workspace.folder, 'changes'), 'utf8');
   await terminal.until('node-health');
   await terminal.until('next run');
   expect(changes()).toMatch(/^\d\d:\d\d:\d\d {2}watching tiny\n$/);
@@ -27,18 +32,18 @@ test('watch shows the state, writes what changes, and ends with a record', async
   terminal.press(CTRL_C);
   expect(await terminal.ended).toBe(1);
   const [, last = ''] = /record of the last run: (\S+)/.exec(terminal.shown()) ?? [];
-  const kept = readdirSync(join(place.folder, 'reports'));
+  const kept = readdirSync(join(workspace.folder, 'reports'));
   expect(kept).toContain(last.replace('reports/', ''));
-  expect(await place.run('changes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('\n  n2 no longer responds\n') });
+  expect(await workspace.run('changes')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('\n  n2 no longer responds\n') });
 });
 
-test('of seven runs watch keeps the last green one, the one with the change and the last one', async () => {
-  await using place = await aWorkspace();
+test('watch keeps 3 of 7 records: the last healthy run, the run with the change and the last run', async () => {
+  await using workspace = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode();
-  const cluster = await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
+  const cluster = await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
   let [run, requests] = [1, 0];
-  // Watch reads its clock only between runs, so the node never goes in the middle of one. The minute is the number of the run.
+  // Watch reads its clock only between runs, so the node never stops during a run. The minute is the number of the run.
   function now(): Date {
     if (one.requests.length > requests) {
       if (run === 4) void two[Symbol.asyncDispose]();
@@ -48,25 +53,25 @@ test('of seven runs watch keeps the last green one, the one with the change and 
     return new Date(Date.UTC(2030, 0, 1, 0, run));
   }
   const silent = { write: () => true };
-  const io = { stdout: silent, stderr: silent, env: { TINY_TOKEN }, cwd: place.folder, now, end: () => undefined };
+  const io = { stdout: silent, stderr: silent, env: { TINY_TOKEN }, cwd: workspace.folder, now, end: () => undefined };
   const cwd = process.cwd();
   onTestFinished(() => process.chdir(cwd));
-  process.chdir(place.folder);
+  process.chdir(workspace.folder);
   await watch({ cluster, every: 0, check: ['node-models'] }, io);
-  const kept = readdirSync(join(place.folder, 'reports')).map((name) => Number(/T00-(\d+)/.exec(name)?.[1]));
+  const kept = readdirSync(join(workspace.folder, 'reports')).map((name) => Number(/T00-(\d+)/.exec(name)?.[1]));
   expect(kept).toEqual([4, 5, 7]);
 });
 
-test('watch ends when the budget of the cluster file is used up, or its time', async () => {
-  await using place = await aWorkspace();
+test('watch stops when the budget of the cluster file or its time limit is used up', async () => {
+  await using workspace = await aWorkspace();
   await using node = await startTinyNode();
   const file = tinyClusterFile([node]);
-  await place.write('aisbf-check.yaml', `${file}budget: { requests: 5 }\n`);
-  const spent = await place.run('watch', '--every', '1s', '--check', 'node-health');
+  await workspace.write('aisbf-check.yaml', `${file}budget: { requests: 5 }\n`);
+  const spent = await workspace.run('watch', '--every', '1s', '--check', 'node-health');
   expect(spent.stderr).toMatch(/^\d+ runs?, 5 requests, 0 completions$/m);
   expect(node.requests).toHaveLength(5);
-  await place.write('aisbf-check.yaml', file);
-  expect(await place.run('watch', '--every', '5s', '--for', '1s')).toMatchObject({
+  await workspace.write('aisbf-check.yaml', file);
+  expect(await workspace.run('watch', '--every', '5s', '--for', '1s')).toMatchObject({
     exitCode: 0,
     stderr: expect.stringMatching(/^1 run, /m),
     stdout: expect.stringMatching(/^\S+ {2}watching tiny\n\S+ {2}FOUND +No user identity is declared/),

@@ -14,39 +14,39 @@ const point = z.object({ testResults: z.record(z.string(), z.object({ name: z.st
 const makePages = (folder: string) =>
   execa(process.execPath, [join(root, 'scripts/allure-pages.mjs'), folder], { cwd: folder, reject: false, all: true });
 
-const historyOf = (place: Workspace, name: string) =>
-  readFileSync(join(place.folder, 'allure-history', `${name}.jsonl`), 'utf8')
+const historyOf = (workspace: Workspace, name: string) =>
+  readFileSync(join(workspace.folder, 'allure-history', `${name}.jsonl`), 'utf8')
     .trimEnd()
     .split('\n')
     .map((line) => point.parse(JSON.parse(line)).testResults);
 
-test('a page per folder of results, whose history takes each run once', async () => {
-  await using place = await aWorkspace();
-  await place.run('judge', record('0.99.87-n3-on-another-database.ndjson'), '--allure', 'allure-results/shop');
-  await place.run('judge', record('0.99.92-as-released.ndjson'), '--allure', 'allure-results/other');
-  expect(await makePages(place.folder)).toMatchObject({ exitCode: 0, stderr: '' });
-  const again = await makePages(place.folder);
+test('builds one page per results folder, and adds each run to its history once', async () => {
+  await using workspace = await aWorkspace();
+  await workspace.run('judge', record('0.99.87-n3-on-another-database.ndjson'), '--allure', 'allure-results/shop');
+  await workspace.run('judge', record('0.99.92-as-released.ndjson'), '--allure', 'allure-results/other');
+  expect(await makePages(workspace.folder)).toMatchObject({ exitCode: 0, stderr: '' });
+  const again = await makePages(workspace.folder);
   expect(again.stdout).toMatch(/^allure-report\/shop\/index\.html: 100 passed, 13 failed$/m);
-  expect(historyOf(place, 'shop')).toHaveLength(1);
+  expect(historyOf(workspace, 'shop')).toHaveLength(1);
 
-  await place.run('judge', record('0.99.87-healthy.ndjson'), '--allure', 'allure-results/shop');
-  await makePages(place.folder);
-  const [sick, healthy] = historyOf(place, 'shop').map((results) => new Map(Object.entries(results)));
-  // The same cell has the same identity in both, and both hold every cell.
-  const [id] = [...(sick ?? [])].find(([, { name }]) => name.endsWith('(shared-database/n3/-/-/-/-)')) ?? [''];
-  expect([sick?.get(id)?.status, healthy?.get(id)?.status]).toEqual(['failed', 'passed']);
-  expect(healthy?.size).toBe(resultsIn(join(place.folder, 'allure-results', 'shop')).size);
-  expect(historyOf(place, 'other')).toHaveLength(1);
+  await workspace.run('judge', record('0.99.87-healthy.ndjson'), '--allure', 'allure-results/shop');
+  await makePages(workspace.folder);
+  const [faulty, healthy] = historyOf(workspace, 'shop').map((results) => new Map(Object.entries(results)));
+  // A test case has the same id in both runs, and both runs contain every test case.
+  const [id] = [...(faulty ?? [])].find(([, { name }]) => name.endsWith('(shared-database/n3/-/-/-/-)')) ?? [''];
+  expect([faulty?.get(id)?.status, healthy?.get(id)?.status]).toEqual(['failed', 'passed']);
+  expect(healthy?.size).toBe(resultsIn(join(workspace.folder, 'allure-results', 'shop')).size);
+  expect(historyOf(workspace, 'other')).toHaveLength(1);
 
-  const page = readFileSync(join(place.folder, 'allure-report', 'shop', 'index.html'), 'utf8');
+  const page = readFileSync(join(workspace.folder, 'allure-report', 'shop', 'index.html'), 'utf8');
   expect(page).not.toContain('googletagmanager');
   expect(page).not.toMatch(/(src|href)="https?:/);
-  expect(readFileSync(join(place.folder, 'allure-report', 'index.html'), 'utf8')).toContain('<a href="shop/index.html">shop</a>');
+  expect(readFileSync(join(workspace.folder, 'allure-report', 'index.html'), 'utf8')).toContain('<a href="shop/index.html">shop</a>');
 }, 120_000);
 
-test('without results says what to run', async () => {
-  await using place = await aWorkspace();
-  const ran = await makePages(place.folder);
-  expect(ran.exitCode).not.toBe(0);
-  expect(ran.all).toContain('Please run: npx --no-install aisbf-check gate --allure');
+test('prints the command to run when there are no results', async () => {
+  await using workspace = await aWorkspace();
+  const result = await makePages(workspace.folder);
+  expect(result.exitCode).not.toBe(0);
+  expect(result.all).toContain('Please run: npx --no-install aisbf-check gate --allure');
 });

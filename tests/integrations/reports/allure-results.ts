@@ -32,7 +32,7 @@ const jsonOf = (folder: string, name: string): unknown => JSON.parse(readFileSyn
 
 const endingWith = (folder: string, end: string): readonly string[] => readdirSync(folder).filter((name) => name.endsWith(end));
 
-/** The results in a folder, by id of test case. */
+/** Reads the Allure results in a folder, keyed by test case id. */
 export function resultsIn(folder: string): ReadonlyMap<string, AllureResult> {
   const all = endingWith(folder, '-result.json').map((name) => result.parse(jsonOf(folder, name)));
   if (new Set(all.map(({ historyId }) => historyId)).size !== all.length) throw new Error('a cell has two results');
@@ -41,6 +41,6 @@ export function resultsIn(folder: string): ReadonlyMap<string, AllureResult> {
 
 export const globalsIn = (folder: string) => endingWith(folder, '-globals.json').map((name) => globals.parse(jsonOf(folder, name)));
 
-/** Text of the attachments whose name starts so. */
+/** Returns the text of the attachments whose name begins with `start`. */
 export const attached = (folder: string, { attachments }: AllureResult, start: string): readonly string[] =>
   attachments.filter(({ name }) => name.startsWith(start)).map(({ source }) => readFileSync(join(folder, source), 'utf8'));

@@ -29,81 +29,90 @@ const everythingIn = (folder: string) =>
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
     .join('\n');
 
-describe('Allure results of a stored run on a sick cluster', () => {
-  let place: Workspace;
+describe('Allure results of a stored run on a faulty cluster', () => {
+  let workspace: Workspace;
   let folder: string;
   let results: ReadonlyMap<string, AllureResult>;
   let document: Document;
 
-  const cell = (id: string): AllureResult => {
-    const one = results.get(id);
-    if (one === undefined) throw new Error(`no result of ${id}`);
-    return one;
+  const resultOf = (id: string): AllureResult => {
+    const result = results.get(id);
+    if (result === undefined) throw new Error(`no result of ${id}`);
+    return result;
   };
 
   beforeAll(async () => {
-    place = await aWorkspace();
-    await place.write('run.ndjson', readFileSync(record, 'utf8'));
-    folder = join(place.folder, 'out', 'allure');
-    const ran = await place.run('judge', 'run.ndjson', '--json', '--allure', 'out/allure');
+    workspace = await aWorkspace();
+    await workspace.write('run.ndjson', readFileSync(record, 'utf8'));
+    folder = join(workspace.folder, 'out', 'allure');
+    const ran = await workspace.run('judge', 'run.ndjson', '--json', '--allure', 'out/allure');
     expect(ran).toMatchObject({ exitCode: 1, stderr: '' });
     document = documentSchema.parse(JSON.parse(ran.stdout));
     results = resultsIn(folder);
   });
-  afterAll(() => place[Symbol.asyncDispose]());
+  afterAll(() => workspace[Symbol.asyncDispose]());
 
-  test('are one per cell, with the counts of the document', () => {
+  test('have one result per test case, and the same counts as the JSON document', () => {
     expect(countsOf(results)).toEqual(countsIn(document));
     expect(results.size).toBeGreaterThan(100);
   });
 
-  test('are named by what they show, then by the id, which is their label and their history alone', () => {
-    expect(cell('shared-database/n3/-/-/-/-').name).toBe('every node uses the shared database: n3 (shared-database/n3/-/-/-/-)');
-    for (const one of results.values()) {
-      expect(one.name).toMatch(/^[^/]+ .*\)$/);
-      expect(one.name.endsWith(` (${one.historyId})`)).toBe(true);
-      expect(pairs(one.labels)['id']).toBe(one.historyId);
-      expect(one.testCaseId).toBe(`released-nodes/${one.historyId}`);
-      expect(one.parameters.every(({ excluded }) => excluded === true)).toBe(true);
+  test('are named by title and id, and use only the id as label and history key', () => {
+    expect(resultOf('shared-database/n3/-/-/-/-').name).toBe('every node uses the shared database: n3 (shared-database/n3/-/-/-/-)');
+    for (const result of results.values()) {
+      expect(result.name).toMatch(/^[^/]+ .*\)$/);
+      expect(result.name.endsWith(` (${result.historyId})`)).toBe(true);
+      expect(pairs(result.labels)['id']).toBe(result.historyId);
+      expect(result.testCaseId).toBe(`released-nodes/${result.historyId}`);
+      expect(result.parameters.every(({ excluded }) => excluded === true)).toBe(true);
     }
   });
 
-  test('say which node, identity, route, provider and entry', () => {
-    const one = cell('route-matrix/n3/root1/by-priority/direct/-');
-    expect(pairs(one.parameters)).toEqual({ node: 'n3', identity: 'root1', route: 'by-priority', provider: 'ol1, ol2', entry: 'direct' });
-    expect(pairs(one.labels)).toMatchObject({
+  test('name the node, identity, route, provider and entry', () => {
+    const result = resultOf('route-matrix/n3/root1/by-priority/direct/-');
+    expect(pairs(result.parameters)).toEqual({
+      node: 'n3',
+      identity: 'root1',
+      route: 'by-priority',
+      provider: 'ol1, ol2',
+      entry: 'direct',
+    });
+    expect(pairs(result.labels)).toMatchObject({
       suite: 'route-matrix',
       subSuite: 'n3',
       layer: 'route',
       severity: 'normal',
       finding: 'node-on-another-database',
     });
-    expect(one.titlePath).toEqual(['released-nodes', 'route-matrix', 'n3']);
+    expect(result.titlePath).toEqual(['released-nodes', 'route-matrix', 'n3']);
   });
 
-  test('of a red cell hold the reason, the cause, the command and the answer', () => {
-    const one = cell('shared-database/n3/-/-/-/-');
-    expect(one).toMatchObject({ status: 'failed', statusDetails: { message: expect.stringContaining('n3 does not know the canary row') } });
-    expect(one.statusDetails.trace).toContain('curl -sS -i');
-    const [finding] = attached(folder, one, 'finding: ');
+  test('of a failed test case contain the reason, the root cause, the curl command and the response', () => {
+    const result = resultOf('shared-database/n3/-/-/-/-');
+    expect(result).toMatchObject({
+      status: 'failed',
+      statusDetails: { message: expect.stringContaining('n3 does not know the canary row') },
+    });
+    expect(result.statusDetails.trace).toContain('curl -sS -i');
+    const [finding] = attached(folder, result, 'finding: ');
     expect(finding).toContain('n3 does not use the shared database');
     expect(finding).toContain('all 13 requests that need the user database fail');
-    const command = attached(folder, cell('identities/n3/root1/-/-/accepted'), 'repeat it');
+    const command = attached(folder, resultOf('identities/n3/root1/-/-/accepted'), 'repeat it');
     expect(command).toEqual([expect.stringContaining('"Authorization: Bearer $REAL_TOKEN_ROOT1" http://127.0.0.1:17763/')]);
-    const [response] = attached(folder, one, 'GET /health of n3: 403');
+    const [response] = attached(folder, result, 'GET /health of n3: 403');
     expect(JSON.parse(response ?? '')).toMatchObject({ outcome: { kind: 'answered', answer: { status: 403 } } });
   });
 
-  test('of a passed cell name no cause, and last as long as its decisive answer took', () => {
-    const one = cell('node-health/n1/-/-/-/-');
-    expect(one).toMatchObject({ status: 'passed', statusDetails: { flaky: false } });
-    expect(pairs(one.labels)).not.toHaveProperty('finding');
-    expect(attached(folder, one, 'finding: ')).toEqual([]);
-    expect(new Date(one.start).toISOString()).toMatch(/^2026-11-23T00:32:/);
-    expect(one.stop).toBeGreaterThanOrEqual(one.start);
+  test('of a passed test case name no root cause, and last as long as the decisive request', () => {
+    const result = resultOf('node-health/n1/-/-/-/-');
+    expect(result).toMatchObject({ status: 'passed', statusDetails: { flaky: false } });
+    expect(pairs(result.labels)).not.toHaveProperty('finding');
+    expect(attached(folder, result, 'finding: ')).toEqual([]);
+    expect(new Date(result.start).toISOString()).toMatch(/^2026-11-23T00:32:/);
+    expect(result.stop).toBeGreaterThanOrEqual(result.start);
   });
 
-  test('put the cause before the test cases', () => {
+  test('list the root cause before the test cases', () => {
     const errors = globalsIn(folder).flatMap((one) => one.errors);
     expect(errors).toEqual([
       { message: expect.stringMatching(/^(CRITICAL|ERROR): n3 does not use/), trace: expect.stringContaining('first check') },
@@ -111,16 +120,16 @@ describe('Allure results of a stored run on a sick cluster', () => {
     expect(readFileSync(join(folder, 'environment.properties'), 'utf8')).toMatch(/^cause=n3 does not use the shared database$/m);
   });
 
-  test('tell nothing of the machine that judged', () => {
+  test('contain no path or host name of the local machine', () => {
     const everything = everythingIn(folder);
-    expect(everything).not.toContain(place.folder);
+    expect(everything).not.toContain(workspace.folder);
     expect(everything).not.toContain(join(import.meta.dirname, '../../..'));
     if (hostname().length > 3) expect(everything).not.toContain(`"${hostname()}"`);
   });
 
-  test('replace those of the run before, keep their identity, and leave other files alone', async () => {
+  test('replace the previous results, keep their ids, and leave other files alone', async () => {
     writeFileSync(join(folder, 'notes-result.json.txt'), 'mine');
-    await place.run('judge', 'run.ndjson', '--allure', 'out/allure');
+    await workspace.run('judge', 'run.ndjson', '--allure', 'out/allure');
     const again = resultsIn(folder);
     expect([...again.keys()].sort()).toEqual([...results.keys()].sort());
     expect([...again.values()].map(({ testCaseId }) => testCaseId).sort()).toEqual(
@@ -132,13 +141,13 @@ describe('Allure results of a stored run on a sick cluster', () => {
 });
 
 describe('Allure results of gate', () => {
-  test('show what is unknown as broken and what was left out as skipped, each with its reason, and no secret', async () => {
-    await using place = await aWorkspace();
+  test('show inconclusive as broken and not evaluated as skipped, each with its reason and without secrets', async () => {
+    await using workspace = await aWorkspace();
     await using one = await startTinyNode();
     await using two = await startTinyNode({ models: false });
-    const file = await place.write('c.yaml', `${tinyClusterFile([one, two])}routes:\n  - { id: r, model: p/m, identities: [ops] }\n`);
-    const ran = await place.run('gate', '--cluster', file, '--json', '--allure', 'allure');
-    const results = resultsIn(join(place.folder, 'allure'));
+    const file = await workspace.write('c.yaml', `${tinyClusterFile([one, two])}routes:\n  - { id: r, model: p/m, identities: [ops] }\n`);
+    const ran = await workspace.run('gate', '--cluster', file, '--json', '--allure', 'allure');
+    const results = resultsIn(join(workspace.folder, 'allure'));
     const counts = countsOf(results);
     expect(counts).toEqual(countsIn(documentSchema.parse(JSON.parse(ran.stdout))));
     expect(counts.fail).toBeGreaterThan(0);
@@ -147,18 +156,18 @@ describe('Allure results of gate', () => {
       statusDetails: { message: expect.stringContaining('testing a route takes a completion') },
     });
     expect(ran.stderr).toContain('Allure results in allure');
-    const everything = everythingIn(place.folder) + ran.stdout + ran.stderr;
+    const everything = everythingIn(workspace.folder) + ran.stdout + ran.stderr;
     expect(everything).toContain('$TINY_TOKEN');
     expect(everything).not.toContain(TINY_TOKEN);
     expect(everything).not.toContain(Buffer.from(TINY_TOKEN).toString('base64').replace(/=+$/, ''));
   });
 
-  test('a folder that cannot be written is said before anything is asked', async () => {
-    await using place = await aWorkspace();
-    await using one = await startTinyNode();
-    const file = await place.write('c.yaml', tinyClusterFile([one]));
-    await place.write('taken', 'a file');
-    const ran = await place.run('gate', '--cluster', file, '--allure', 'taken');
+  test('an unwritable folder is reported before any request is sent', async () => {
+    await using workspace = await aWorkspace();
+    await using node = await startTinyNode();
+    const file = await workspace.write('c.yaml', tinyClusterFile([node]));
+    await workspace.write('taken', 'a file');
+    const ran = await workspace.run('gate', '--cluster', file, '--allure', 'taken');
     expect(ran).toMatchObject({ exitCode: 73, stdout: '', stderr: expect.stringMatching(/^Failed to write Allure results to /) });
   });
 });

@@ -4,7 +4,7 @@ import { curlOf } from '../../../packages/aisbf-check/src/diagnose/describe/curl
 import { shellQuote, shellSecret } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { CANARY, cluster, httpRequest } from '../../../packages/aisbf-check/testing/report/a-view.js';
 
-/** What a real shell makes of a command: its words. */
+/** Returns the arguments into which a real shell splits a curl command. */
 const wordsOf = (command: string, env: Record<string, string> = {}): string[] =>
   execFileSync('sh', ['-c', command.replace(/^curl /, "printf '%s\\0' ")], {
     encoding: 'utf8',
@@ -14,14 +14,14 @@ const wordsOf = (command: string, env: Record<string, string> = {}): string[] =>
     .slice(0, -1);
 
 describe('curl', () => {
-  test('asks the exact node with the token by variable name', () => {
+  test('targets the exact node and refers to the token by its variable name', () => {
     const command = curlOf(httpRequest('n1'), cluster) ?? '';
     expect(command).toBe('curl -sS -i --max-time 20 -H "Authorization: Bearer $OPS_TOKEN" http://n1.test:1701/health');
     expect(command).not.toContain(CANARY);
     expect(wordsOf(command, { OPS_TOKEN: 'a b"c' })).toContain('Authorization: Bearer a b"c');
   });
 
-  test('survives quotes, dollars and new lines in a body', () => {
+  test('preserves quotes, dollar signs and line breaks in a body', () => {
     const body = { model: 'x', messages: [{ role: 'user', content: 'it\'s $HOME `id`\n"two"' }] };
     const command = curlOf(httpRequest('n1', { method: 'POST', path: '/api/v1/chat/completions', body }), cluster) ?? '';
     const words = wordsOf(command);
@@ -29,12 +29,12 @@ describe('curl', () => {
     expect(words.at(-1)).toBe('http://n1.test:1701/api/v1/chat/completions');
   });
 
-  test('takes the token from a file where it came from one', () => {
+  test('reads the token from a file if the cluster file does', () => {
     const command = curlOf(httpRequest('n1', { bearer: { kind: 'identity', id: 'app' } }), cluster) ?? '';
     expect(command).toContain(`"Authorization: Bearer $(cat '/run/secrets/app token')"`);
   });
 
-  test('keeps Host header, server name and own CA', () => {
+  test('keeps the Host header, the server name and a custom CA', () => {
     const words = wordsOf(curlOf(httpRequest('n2', { bearer: { kind: 'none' } }), cluster) ?? '');
     expect(words).toEqual([
       ...['-sS', '-i', '--max-time', '20', '--cacert', "/etc/it's/ca.pem", '--connect-to', 'n2.test:1701:10.0.0.2:1701'],
@@ -42,18 +42,18 @@ describe('curl', () => {
     ]);
   });
 
-  test('goes through the balancer where the question did, and is not made up for a node that is gone', () => {
+  test('uses the balancer if the probe did, and is undefined for an unknown node', () => {
     expect(curlOf(httpRequest('n1', { to: { kind: 'balancer' } }), cluster)).toMatch(/ http:\/\/balancer\.test\/health$/);
     expect(curlOf(httpRequest('n9'), cluster)).toBeUndefined();
   });
 });
 
-describe('shell words', () => {
-  test.each(['plain/word', 'two words', "it's", '$(rm -rf x)', '', '*'])('%j comes out of a shell as it went in', (word) => {
+describe('shell quoting', () => {
+  test.each(['plain/word', 'two words', "it's", '$(rm -rf x)', '', '*'])('%j passes through a shell unchanged', (word) => {
     expect(wordsOf(`curl ${shellQuote(word)}`)).toEqual([word]);
   });
 
-  test('a name that is no variable is read as a file', () => {
+  test('a name that is not a variable is read as a file', () => {
     expect(shellSecret('A_TOKEN')).toBe('$A_TOKEN');
     expect(shellSecret('/etc/token')).toBe('$(cat /etc/token)');
   });

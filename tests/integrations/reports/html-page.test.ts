@@ -12,20 +12,20 @@ import { aWorkspace } from '../../cli/command-line.js';
 const record = join(import.meta.dirname, '../../../fixtures/records/0.99.87-n3-on-another-database.ndjson');
 const browser = ['chromium', 'google-chrome'].find((name) => spawnSync(name, ['--version']).error === undefined);
 
-const seen = z.object({
+const auditSchema = z.object({
   isDark: z.boolean(),
   cut: z.array(z.string()),
   violations: z.array(z.object({ id: z.string(), where: z.array(z.string()) })),
 });
 
-/** What the browser does on the page: axe's rules, with the result as the title. */
+/** This script runs axe-core in the browser and stores the result in the page title. */
 const CHECK = `axe.run().then(({ violations }) => { document.title = JSON.stringify({
   isDark: matchMedia('(prefers-color-scheme: dark)').matches,
   cut: [...document.querySelectorAll('body, .scroll')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.ariaLabel ?? 'page'),
   violations: violations.map(({ id, nodes }) => ({ id, where: nodes.slice(0, 3).map(({ html }) => html.slice(0, 200)) })) }); })`;
 
-/** Opens a page and lets axe-core read it. */
-async function violationsOn(page: string, folder: string, isDark: boolean): Promise<z.infer<typeof seen>> {
+/** Opens a page in a headless browser and returns what axe-core reports. */
+async function violationsOn(page: string, folder: string, isDark: boolean): Promise<z.infer<typeof auditSchema>> {
   const file = join(folder, 'checked.html');
   await writeFile(join(folder, 'axe.js'), source);
   await writeFile(
@@ -35,46 +35,52 @@ async function violationsOn(page: string, folder: string, isDark: boolean): Prom
       () => `${isDark ? '<style>body { max-width: 375px }</style>' : ''}<script src="axe.js"></script><script>${CHECK}</script></body>`,
     ),
   );
-  const words = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run'];
+  const args = ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking', '--no-first-run'];
   const { stdout } = await execa(browser ?? '', [
-    ...words,
+    ...args,
     `--user-data-dir=${join(folder, 'browser')}`,
     `--blink-settings=preferredColorScheme=${isDark ? 0 : 1}`,
-    // The dark page is that of a phone.
+    // The dark variant also tests the width of a phone.
     `--window-size=${isDark ? 500 : 1200},900`,
     '--virtual-time-budget=60000',
     '--dump-dom',
     `file://${file}`,
   ]);
   const [, title = ''] = /<title>(.*?)<\/title>/s.exec(stdout) ?? [];
-  return seen.parse(JSON.parse(title.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&')));
+  return auditSchema.parse(JSON.parse(title.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&')));
 }
 
-const night = (date: string, has: boolean) => ({
+const night = (date: string, hasFinding: boolean) => ({
   at: `2026-12-${date}T03:00:00.000Z`,
   isWhole: true,
-  findings: has ? [{ id: 'node-down', title: 'n3 does not respond', severity: 'error' as const, fingerprint: 'x', isWaived: false }] : [],
+  findings: hasFinding
+    ? [{ id: 'node-down', title: 'n3 does not respond', severity: 'error' as const, fingerprint: 'x', isWaived: false }]
+    : [],
 });
 
 // Debian's package is large, and only this test needs it: .ci/run installs it.
 test.skipIf(browser === undefined)(
-  'the page has no defect that axe-core knows and no table is cut, light on a desk and dark on a phone',
+  'the page has no axe-core violation and no clipped table, in light mode on a desktop and dark mode on a phone',
   async () => {
-    await using place = await aWorkspace();
-    await place.run('judge', record, '--report', 'html=page.html');
+    await using workspace = await aWorkspace();
+    await workspace.run('judge', record, '--report', 'html=page.html');
     const runs = [night('01', false), night('02', true), night('03', false)];
     expect(episodesOf(runs)).toHaveLength(1);
     const flaky = { testCase: 'route-matrix/n1/-/-/-/-', runs: 9, failures: 4, changes: 5, lastPassed: null, lastFailed: null };
     const section = await historySection(runs, [flaky], 30);
-    const page = (await readFile(join(place.folder, 'page.html'), 'utf8')).replace('<h2>Checks</h2>', () => `${section}<h2>Checks</h2>`);
-    for (const isDark of [false, true]) expect(await violationsOn(page, place.folder, isDark)).toEqual({ isDark, cut: [], violations: [] });
+    const page = (await readFile(join(workspace.folder, 'page.html'), 'utf8')).replace(
+      '<h2>Checks</h2>',
+      () => `${section}<h2>Checks</h2>`,
+    );
+    for (const isDark of [false, true])
+      expect(await violationsOn(page, workspace.folder, isDark)).toEqual({ isDark, cut: [], violations: [] });
   },
 );
 
 test('failing checks come first, and the timeline has a legend', async () => {
-  await using place = await aWorkspace();
-  await place.run('judge', record, '--report', 'html=page.html');
-  const page = await readFile(join(place.folder, 'page.html'), 'utf8');
+  await using workspace = await aWorkspace();
+  await workspace.run('judge', record, '--report', 'html=page.html');
+  const page = await readFile(join(workspace.folder, 'page.html'), 'utf8');
   const [, grid = ''] = /<table class="grid">.*?<tbody>(.*?)<\/tbody>/s.exec(page) ?? [];
   const rowsFail = grid.split('</tr>').map((row) => row.includes('class="fail"'));
   expect(rowsFail[0]).toBe(true);

@@ -9,7 +9,7 @@ import { type ExportedSpan, spansIn } from './otlp-spans.js';
 
 const SERVICE = 'opentelemetry.proto.collector.trace.v1.TraceService';
 
-/** The `Export` method of the protocol's own definition: how its messages are read and written. */
+/** Loads the `Export` method from the official protocol definition, which provides the message codecs. */
 function exportMethod(): MethodDefinition<object, object> {
   const includeDirs = [fileURLToPath(new URL('../../../fixtures/opentelemetry-proto', import.meta.url))];
   const definition = loadSync('opentelemetry/proto/collector/trace/v1/trace_service.proto', { includeDirs, longs: String });
@@ -18,25 +18,25 @@ function exportMethod(): MethodDefinition<object, object> {
   return service['Export'];
 }
 
-/** What takes traces as an OpenTelemetry collector does. */
+/** A server that receives traces as an OpenTelemetry collector does. */
 export interface Collector extends AsyncDisposable {
   readonly url: string;
   readonly spans: readonly ExportedSpan[];
-  /** Of each request, how many spans it had. */
+  /** The number of spans in each request. */
   readonly batches: readonly number[];
   readonly headers: readonly IncomingHttpHeaders[];
-  /** Everything that was sent, unpacked, to look for what must not be there. */
+  /** Returns all request bodies, decompressed, so that tests can search them for secrets. */
   text(): string;
 }
 
 export interface CollectorOptions {
-  /** What it answers, if it takes nothing. */
+  /** With a status other than 200, the collector rejects every request. */
   readonly status?: number;
-  /** Of each request it says that it took this many spans less. */
+  /** The collector reports this many spans of each request as rejected. */
   readonly rejectedSpans?: number;
 }
 
-/** Over HTTP, in protobuf and JSON. */
+/** Starts a collector that accepts protobuf and JSON over HTTP. */
 export async function startCollector({ status = 200, rejectedSpans = 0 }: CollectorOptions = {}): Promise<Collector> {
   const method = exportMethod();
   const spans: ExportedSpan[] = [];
@@ -50,13 +50,13 @@ export async function startCollector({ status = 200, rejectedSpans = 0 }: Collec
     bodies.push(body);
     const isJson = request.headers['content-type'] === 'application/json';
     if (request.url !== '/v1/traces' || status !== 200) return response.writeHead(status === 200 ? 404 : status).end();
-    const got = spansIn(isJson ? JSON.parse(body.toString()) : method.requestDeserialize(body));
-    spans.push(...got);
-    batches.push(got.length);
-    const answer = rejectedSpans === 0 ? {} : { partialSuccess: { rejectedSpans, errorMessage: 'too old' } };
+    const received = spansIn(isJson ? JSON.parse(body.toString()) : method.requestDeserialize(body));
+    spans.push(...received);
+    batches.push(received.length);
+    const reply = rejectedSpans === 0 ? {} : { partialSuccess: { rejectedSpans, errorMessage: 'too old' } };
     return response
       .writeHead(200, { 'content-type': isJson ? 'application/json' : 'application/x-protobuf' })
-      .end(isJson ? JSON.stringify(answer) : method.responseSerialize(answer));
+      .end(isJson ? JSON.stringify(reply) : method.responseSerialize(reply));
   });
   return {
     url: server.url,
@@ -68,7 +68,7 @@ export async function startCollector({ status = 200, rejectedSpans = 0 }: Collec
   };
 }
 
-/** Over gRPC. */
+/** Starts a collector that accepts gRPC. */
 export async function startGrpcCollector(): Promise<AsyncDisposable & Pick<Collector, 'url' | 'spans'>> {
   const spans: ExportedSpan[] = [];
   const server = new Server();

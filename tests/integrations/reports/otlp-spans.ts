@@ -4,7 +4,7 @@ import { z } from 'zod';
 const id = z.union([z.string(), z.instanceof(Uint8Array).transform((bytes) => Buffer.from(bytes).toString('hex'))]);
 const anyValue = z.looseObject({ arrayValue: z.object({ values: z.array(z.looseObject({})) }).optional() });
 
-/** `{ stringValue: 'a' }` is `a`; an array of them an array. */
+/** Unwraps an attribute value or an array of them: `{ stringValue: 'a' }` becomes `'a'`. */
 const plainValue = ({ arrayValue, ...scalar }: z.infer<typeof anyValue>): unknown =>
   arrayValue === undefined ? Object.values(scalar)[0] : arrayValue.values.map((one) => Object.values(one)[0]);
 
@@ -33,10 +33,10 @@ const request = z.object({
   ),
 });
 
-/** A span as it was exported, with the resource that it is of. */
+/** An exported span, with the attributes of its resource. */
 export type ExportedSpan = z.infer<typeof span> & { readonly resource: Readonly<Record<string, unknown>> };
 
-/** The spans in one export request, JSON or protobuf. */
+/** Returns the spans of one decoded export request, JSON or protobuf. */
 export const spansIn = (decoded: unknown): readonly ExportedSpan[] =>
   request
     .parse(decoded)
@@ -44,6 +44,6 @@ export const spansIn = (decoded: unknown): readonly ExportedSpan[] =>
       scopeSpans.flatMap(({ spans }) => spans.map((one) => ({ ...one, resource: resource.attributes }))),
     );
 
-/** The numbers of OpenTelemetry's protocol. */
+/** The enum values of the OpenTelemetry protocol. */
 export const KIND = { internal: 1, client: 3 } as const;
 export const STATUS = { unset: 0, error: 2 } as const;

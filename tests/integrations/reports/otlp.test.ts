@@ -10,17 +10,17 @@ import { type ExportedSpan, KIND, STATUS, spansIn } from './otlp-spans.js';
 
 const STORED = fileURLToPath(new URL('../../../fixtures/records/0.99.87-n3-on-another-database.ndjson', import.meta.url));
 
-let place: Workspace;
+let workspace: Workspace;
 let nodes: readonly TinyNode[];
 
 beforeAll(async () => {
-  place = await aWorkspace();
+  workspace = await aWorkspace();
   nodes = [await startTinyNode(), await startTinyNode(), await startTinyNode({ models: false })];
-  await place.write('aisbf-check.yaml', tinyClusterFile(nodes));
+  await workspace.write('aisbf-check.yaml', tinyClusterFile(nodes));
 });
 afterAll(async () => {
   for (const node of nodes) await node[Symbol.asyncDispose]();
-  await place[Symbol.asyncDispose]();
+  await workspace[Symbol.asyncDispose]();
 });
 
 const runSpanOf = (spans: readonly ExportedSpan[]): ExportedSpan => {
@@ -30,7 +30,7 @@ const runSpanOf = (spans: readonly ExportedSpan[]): ExportedSpan => {
 };
 const idsOf = (spans: readonly ExportedSpan[]) => spans.map(({ traceId, spanId }) => `${traceId} ${spanId}`).toSorted();
 
-describe('a run, as a collector gets it', () => {
+describe('the trace that a collector receives', () => {
   let spans: readonly ExportedSpan[];
   let run: ExportedSpan;
   let sent: string;
@@ -39,7 +39,7 @@ describe('a run, as a collector gets it', () => {
   beforeAll(async () => {
     await using collector = await startCollector();
     const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url };
-    const ran = await place.runWith(env, 'diagnose', '--report', 'otlp', '--record', 'run.ndjson');
+    const ran = await workspace.runWith(env, 'diagnose', '--report', 'otlp', '--record', 'run.ndjson');
     expect(ran).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('n3') });
     ({ spans, stderr } = { spans: collector.spans, stderr: ran.stderr });
     run = runSpanOf(spans);
@@ -47,15 +47,15 @@ describe('a run, as a collector gets it', () => {
     expect(stderr).toContain(`Sent ${spans.length} spans to ${collector.url}: trace ${run.traceId}`);
   });
 
-  test('each request that a node saw is the span with the ids of its traceparent', () => {
-    for (const [at, node] of nodes.entries()) {
-      const own = spans.filter(({ kind, attributes }) => kind === KIND.client && attributes['aisbf_check.node'] === `n${at + 1}`);
-      expect(own.length).toBeGreaterThan(5);
-      expect(own.map(({ traceId, spanId }) => `00-${traceId}-${spanId}-01`).toSorted()).toEqual([...node.traceparents].toSorted());
+  test('has a span for each request, with the ids of its traceparent header', () => {
+    for (const [index, node] of nodes.entries()) {
+      const nodeSpans = spans.filter(({ kind, attributes }) => kind === KIND.client && attributes['aisbf_check.node'] === `n${index + 1}`);
+      expect(nodeSpans.length).toBeGreaterThan(5);
+      expect(nodeSpans.map(({ traceId, spanId }) => `00-${traceId}-${spanId}-01`).toSorted()).toEqual([...node.traceparents].toSorted());
     }
   });
 
-  test('all of them are within the run', () => {
+  test('nests every span within the run span', () => {
     for (const { parentSpanId, startTimeUnixNano, endTimeUnixNano } of spans.filter((span) => span !== run)) {
       expect(parentSpanId).toBe(run.spanId);
       expect(BigInt(startTimeUnixNano)).toBeGreaterThanOrEqual(BigInt(run.startTimeUnixNano));
@@ -64,7 +64,7 @@ describe('a run, as a collector gets it', () => {
     }
   });
 
-  test('the run has the finding, and leads to the probes that show it', () => {
+  test('has the finding on the run span, with links to the failed probes', () => {
     expect(run).toMatchObject({ name: 'run tiny', status: { code: STATUS.error, message: expect.stringContaining('n3') } });
     expect(run.events[0]).toMatchObject({ name: run.status.message, attributes: { 'aisbf_check.finding.suspects': ['node:n3'] } });
     const failed = spans.filter(({ status }) => status.code === STATUS.error && status !== run.status);
@@ -73,7 +73,7 @@ describe('a run, as a collector gets it', () => {
     expect(failed.length).toBeGreaterThan(0);
   });
 
-  test('requests are described by the conventions for HTTP; a refusal that a check wants to see is no error', () => {
+  test('follows the HTTP semantic conventions, and does not mark an expected rejection as an error', () => {
     const port = Number(new URL(nodes[0]?.url ?? '').port);
     const refused = spans.find(
       ({ attributes }) => attributes['http.response.status_code'] === '401' && attributes['server.port'] === `${port}`,
@@ -86,24 +86,24 @@ describe('a run, as a collector gets it', () => {
     expect(run.resource).toMatchObject({ 'service.name': 'aisbf-check', 'aisbf_check.cluster': 'tiny' });
   });
 
-  test('no token is in it', () => {
+  test('contains no token', () => {
     expect(sent).toContain('run tiny');
     expect(sent).not.toContain(TINY_TOKEN);
   });
 
-  test('the stored record gives the same trace, sent or as a file', async () => {
+  test('is the same when it is sent or written from the stored record', async () => {
     await using collector = await startCollector();
     const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url };
-    await place.runWith(env, 'judge', 'run.ndjson', '--report', 'otlp,otlp=traces/run.jsonl');
+    await workspace.runWith(env, 'judge', 'run.ndjson', '--report', 'otlp,otlp=traces/run.jsonl');
     expect(idsOf(collector.spans)).toEqual(idsOf(spans));
-    const lines = readFileSync(join(place.folder, 'traces', 'run.jsonl'), 'utf8')
+    const lines = readFileSync(join(workspace.folder, 'traces', 'run.jsonl'), 'utf8')
       .trimEnd()
       .split('\n');
     expect(idsOf(lines.flatMap((line) => spansIn(JSON.parse(line))))).toEqual(idsOf(spans));
   });
 });
 
-test('the standard variables are honoured, and none of their values is shown', async () => {
+test('honours the standard OTEL variables and prints none of their values', async () => {
   await using collector = await startCollector({ rejectedSpans: 3 });
   const env = {
     OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `${collector.url}/v1/traces`,
@@ -114,7 +114,7 @@ test('the standard variables are honoured, and none of their values is shown', a
     OTEL_RESOURCE_ATTRIBUTES: 'team=sre',
     OTEL_SERVICE_NAME: 'probes',
   };
-  const { stderr } = await place.runWith(env, 'judge', STORED, '--report', 'otlp');
+  const { stderr } = await workspace.runWith(env, 'judge', STORED, '--report', 'otlp');
   expect(collector.headers[0]).toMatchObject({
     authorization: 'Bearer collector-secret',
     'content-type': 'application/json',
@@ -126,17 +126,17 @@ test('the standard variables are honoured, and none of their values is shown', a
   expect(stderr).not.toContain('secret');
 });
 
-test('over gRPC too', async () => {
+test('sends a trace over gRPC', async () => {
   await using collector = await startGrpcCollector();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' };
-  const { stderr } = await place.runWith(env, 'judge', STORED, '--report', 'otlp');
+  const { stderr } = await workspace.runWith(env, 'judge', STORED, '--report', 'otlp');
   expect(stderr).toContain(`Sent ${collector.spans.length} spans to ${collector.url}: trace `);
   expect(runSpanOf(collector.spans).name).toBe('run released-nodes');
 });
 
-test('databases, canary rows and chats: no value, no prompt and no response is in it', async () => {
-  await place.runWith({}, 'judge', STORED, '--report', 'otlp=stored.jsonl');
-  const text = readFileSync(join(place.folder, 'stored.jsonl'), 'utf8');
+test('traces database queries, canary rows and chats without values, prompts or responses', async () => {
+  await workspace.runWith({}, 'judge', STORED, '--report', 'otlp=stored.jsonl');
+  const text = readFileSync(join(workspace.folder, 'stored.jsonl'), 'utf8');
   const spans = text
     .trimEnd()
     .split('\n')
@@ -149,25 +149,25 @@ test('databases, canary rows and chats: no value, no prompt and no response is i
   expect(parents).toContain('run released-nodes > SELECT user_api_tokens');
   expect(parents).toContain('run released-nodes > POST /api/v1/chat/completions');
   const record = readFileSync(STORED, 'utf8');
-  const said = [...record.matchAll(/"content":"([^"]{12,})"|\\"content\\":\s*\\"([^"\\]{12,})\\"/g)].map(
+  const contents = [...record.matchAll(/"content":"([^"]{12,})"|\\"content\\":\s*\\"([^"\\]{12,})\\"/g)].map(
     ([, prompt, response]) => prompt ?? response ?? '',
   );
-  expect(said.length).toBeGreaterThan(50);
-  expect(said.filter((words) => text.includes(words))).toEqual([]);
+  expect(contents.length).toBeGreaterThan(50);
+  expect(contents.filter((words) => text.includes(words))).toEqual([]);
 });
 
 test('10,000 probes are sent in batches', async () => {
   const lines = readFileSync(STORED, 'utf8').trimEnd().split('\n');
   const observed = lines.find((line) => line.includes('"type":"observed"') && line.includes('"kind":"http"')) ?? '';
   const more = Array.from({ length: 10_000 }, (_, nth) => observed.replace(/ #[0-9a-f]+/, ` #${nth}`));
-  await place.write('large.ndjson', `${[...lines.slice(0, -1), ...more, ...lines.slice(-1)].join('\n')}\n`);
+  await workspace.write('large.ndjson', `${[...lines.slice(0, -1), ...more, ...lines.slice(-1)].join('\n')}\n`);
   await using collector = await startCollector();
-  await place.runWith({ OTEL_EXPORTER_OTLP_ENDPOINT: collector.url }, 'judge', 'large.ndjson', '--report', 'otlp');
+  await workspace.runWith({ OTEL_EXPORTER_OTLP_ENDPOINT: collector.url }, 'judge', 'large.ndjson', '--report', 'otlp');
   expect(new Set(idsOf(collector.spans)).size).toBeGreaterThan(10_000);
   expect(Math.max(...collector.batches)).toBeLessThanOrEqual(512);
 });
 
-describe('what cannot be delivered is said and changes neither report nor exit code', () => {
+describe('a delivery failure is reported and changes neither the report nor the exit code', () => {
   test.each([
     ['nobody listens', undefined, 'ECONNREFUSED', 'Please start an OpenTelemetry collector there'],
     ['its credentials are missing', 401, 'HTTP 401', 'OTEL_EXPORTER_OTLP_HEADERS'],
@@ -175,8 +175,8 @@ describe('what cannot be delivered is said and changes neither report nor exit c
   ])('%s', async (_, status, why, advice) => {
     await using collector = await startCollector({ status: status ?? 200 });
     const url = status === undefined ? CLOSED_URL : collector.url;
-    const ran = await place.runWith({ OTEL_EXPORTER_OTLP_ENDPOINT: `${url}/path-secret` }, 'judge', STORED, '--report', 'otlp');
-    const { stdout, exitCode } = await place.run('judge', STORED);
+    const ran = await workspace.runWith({ OTEL_EXPORTER_OTLP_ENDPOINT: `${url}/path-secret` }, 'judge', STORED, '--report', 'otlp');
+    const { stdout, exitCode } = await workspace.run('judge', STORED);
     expect(ran).toMatchObject({ stdout, exitCode });
     expect(ran.stderr).toContain(`Failed to send the trace to ${url}: `);
     expect(ran.stderr).toContain(why);

@@ -35,8 +35,8 @@ beforeEach(() => {
 });
 afterEach(() => store[Symbol.dispose]());
 
-/** The notifications of one run. @returns its stderr */
-async function night(
+/** Sends the notifications of one run and returns its stderr. */
+async function sendNotifications(
   channels: Partial<Notified['notify']>,
   episodes: readonly Episode[],
   env = {},
@@ -51,12 +51,12 @@ async function night(
 }
 
 describe('PagerDuty', () => {
-  test('large incidents page, each by itself, and are resolved', async () => {
+  test('large incidents page separately, and are resolved', async () => {
     await using service = await startPagerDuty();
     const incidents = [large, { ...large, fingerprint: `${large.fingerprint}node n15` }];
-    await night(pagerdutyAt(service.url), incidents);
+    await sendNotifications(pagerdutyAt(service.url), incidents);
     expect(service.pages).toHaveLength(2);
-    await night(pagerdutyAt(service.url), incidents.map(resolved));
+    await sendNotifications(pagerdutyAt(service.url), incidents.map(resolved));
     expect([...service.open]).toEqual([]);
   });
 
@@ -65,22 +65,23 @@ describe('PagerDuty', () => {
     const fingerprint = 'n'.repeat(250);
     service.open.add(`shop/${fingerprint}`);
     store.addAlert('pagerduty', { cluster: 'shop', fingerprint, kind: 'worse', severity: 'critical', at: AT });
-    await night(pagerdutyAt(service.url), [resolved({ ...finding, fingerprint })]);
+    await sendNotifications(pagerdutyAt(service.url), [resolved({ ...finding, fingerprint })]);
     expect([...service.open]).toEqual([]);
   });
 
   test('the alert stays open until all of its keys are resolved', async () => {
     await using service = await startService((body) => [body.includes('(now critical)') ? 400 : 202]);
     store.addAlert('pagerduty', { ...finding, cluster: 'shop', kind: 'reminder', at: AT });
-    expect(await night(pagerdutyAt(service.url), [resolved(finding)])).toContain('Failed to send');
+    expect(await sendNotifications(pagerdutyAt(service.url), [resolved(finding)])).toContain('Failed to send');
     expect(service.accepted).toEqual([expect.stringContaining('(now error)')]);
   });
 
   test('a higher severity pages again, a reminder does not', async () => {
     await using service = await startPagerDuty();
     const notify = { ...pagerdutyAt(service.url), remindAfterHours: 0 };
-    for (const severity of ['warning', 'error', 'critical', 'critical'] as const) await night(notify, [{ ...finding, severity }]);
-    await night(notify, [resolved(finding)]);
+    for (const severity of ['warning', 'error', 'critical', 'critical'] as const)
+      await sendNotifications(notify, [{ ...finding, severity }]);
+    await sendNotifications(notify, [resolved(finding)]);
     expect([service.pages, [...service.open]]).toEqual([['warning', 'error', 'critical'], []]);
   });
 });
@@ -93,14 +94,20 @@ describe('GitHub', () => {
   ])('finds its issue again among copies by others: %o', async (token) => {
     await using service = await startGitHub(token);
     const { issues, url } = service;
-    await night(githubAt(url), [large]);
-    const own = issues[0] ?? expect.fail();
+    await sendNotifications(githubAt(url), [large]);
+    const ownIssue = issues[0] ?? expect.fail();
     while (issues.length < 120)
-      issues.push({ ...own, body: own.body.slice(-800), number: issues.length + 1, labels: [], user: { login: 'other', type: 'User' } });
-    await night(githubAt(url), [resolved(large)]);
+      issues.push({
+        ...ownIssue,
+        body: ownIssue.body.slice(-800),
+        number: issues.length + 1,
+        labels: [],
+        user: { login: 'other', type: 'User' },
+      });
+    await sendNotifications(githubAt(url), [resolved(large)]);
     expect(issues.filter(({ state }) => state === 'closed').map(({ number }) => number)).toEqual([1]);
-    await night(githubAt(url), [large]);
-    expect([issues.length, own.state]).toEqual([120, 'open']);
+    await sendNotifications(githubAt(url), [large]);
+    expect([issues.length, ownIssue.state]).toEqual([120, 'open']);
   });
 
   test.each([
@@ -108,29 +115,29 @@ describe('GitHub', () => {
     [{ 'retry-after': new Date(100_000).toUTCString() }, '', 'retry after 90 s'],
     [{ 'x-ratelimit-remaining': '0', 'x-ratelimit-reset': '610' }, '', 'retry after 600 s'],
     [{}, 'You have exceeded a secondary rate limit', 'retry after 60 s'],
-  ])('a long rate limit ends all requests: %o %s', async (headers, message, expected) => {
+  ])('a long rate limit stops all requests: %o %s', async (headers, message, expected) => {
     await using service = await startService(() => [403, { message }, { ...headers, date: new Date(10_000).toUTCString() }]);
-    expect(await night(githubAt(service.url), [finding, another])).toContain(expected);
+    expect(await sendNotifications(githubAt(service.url), [finding, another])).toContain(expected);
     expect(service.statuses).toEqual([403]);
   });
 
   test('names the missing permission', async () => {
     await using service = await startService(() => [404]);
-    expect(await night(githubAt(service.url), [finding])).toContain('the permission "issues: write" in ops/shop');
+    expect(await sendNotifications(githubAt(service.url), [finding])).toContain('the permission "issues: write" in ops/shop');
   });
 });
 
-test('Slack is not asked again before Retry-After', async () => {
+test('Slack gets no retry before Retry-After has passed', async () => {
   let freeAt: number | undefined;
   await using service = await startService(() => {
     freeAt ??= performance.now() + 950;
     return performance.now() < freeAt ? [429, {}, { 'retry-after': '1' }] : [200];
   });
-  await night({ slack: secret(service.url) }, [finding]);
+  await sendNotifications({ slack: secret(service.url) }, [finding]);
   expect(service.statuses).toEqual([429, 200]);
 });
 
-test('Slack shows a title as it is, and mentions nobody', async () => {
+test('Slack shows a title verbatim, and mentions nobody', async () => {
   const shown: string[] = [];
   await using service = await startService((body) => {
     const { text } = z.object({ text: z.string() }).parse(JSON.parse(body));
@@ -138,25 +145,28 @@ test('Slack shows a title as it is, and mentions nobody', async () => {
     return [200];
   });
   const title = 'n3 returns <!channel> &lt; <http://n3.test|here>';
-  await night({ slack: secret(service.url) }, [{ ...finding, title }]);
+  await sendNotifications({ slack: secret(service.url) }, [{ ...finding, title }]);
   expect(shown).toEqual([expect.stringContaining(title)]);
 });
 
 test.each(['/?sig=hidden', '/hook?version=1&sig=hidden'])('an error page that repeats %s shows no secret', async (path) => {
   await using service = await startService((_, { url = '' }) => [404, `Cannot POST ${url.replaceAll('&', '&amp;')}`]);
-  const stderr = await night({ teams: secret(`${service.url}${path}`) }, [finding]);
+  const stderr = await sendNotifications({ teams: secret(`${service.url}${path}`) }, [finding]);
   expect(stderr).toContain('Cannot POST');
   expect(stderr).not.toContain('hidden');
 });
 
 test('a card stays below 28 KB', async () => {
   await using service = await startService((body) => [Buffer.byteLength(body) > 28_000 ? 413 : 202]);
-  expect(await night({ teams: secret(service.url) }, [large])).toBe('1 message sent to teams\n');
+  expect(await sendNotifications({ teams: secret(service.url) }, [large])).toBe('1 message sent to teams\n');
 });
 
-test('a rejected message is not repeated, holds up no other, and shows no secret', async () => {
+test('a rejected message is not repeated, blocks no other, and shows no secret', async () => {
   await using service = await startService((body, { url }) => (body.includes('n4') ? [400, `bad ${url}`] : [200]));
-  const stderr = await night({ slack: secret(`${service.url}/T0/secret-path`) }, [finding, { ...another, severity: 'critical' }]);
+  const stderr = await sendNotifications({ slack: secret(`${service.url}/T0/secret-path`) }, [
+    finding,
+    { ...another, severity: 'critical' },
+  ]);
   expect(service.statuses).toEqual([400, 200]);
   expect(stderr).toContain('Failed to send "n4 is down" to slack: HTTP 400 ("bad /…").');
 });
@@ -164,12 +174,12 @@ test('a rejected message is not repeated, holds up no other, and shows no secret
 test.each([
   [302, 'HTTP 302 (a redirect)'],
   [308, '1 message sent'],
-])('a redirect counts only if it keeps the message: %i', async (status, expected) => {
+])('a redirect succeeds only if it preserves the request body: %i', async (status, expected) => {
   await using service = await startService((_, { url }) => (url === '/hook' ? [status, {}, { location: '/other' }] : [200]));
-  expect(await night({ webhook: { url: secret(`${service.url}/hook`) } }, [finding])).toContain(expected);
+  expect(await sendNotifications({ webhook: { url: secret(`${service.url}/hook`) } }, [finding])).toContain(expected);
 });
 
-test('silent servers hold up no other channel, and the next run delivers', async () => {
+test('silent servers block no other channel, and the next run delivers', async () => {
   await using receivers = await startReceivers();
   const closed: Promise<unknown>[] = [];
   const silent = createServer((socket) => closed.push(once(socket.resume(), 'close'))).listen(0, '127.0.0.1');
@@ -178,12 +188,12 @@ test('silent servers hold up no other channel, and the next run delivers', async
   const host = `127.0.0.1:${portOf(silent.address())}`;
   const timeUp = new AbortController();
   const channels = { slack: secret(`http://${host}`), ...emailAt(`smtp://${host}`), ...githubAt(receivers.url) };
-  const first = night(channels, [finding, another], {}, { signal: timeUp.signal, leftMs: () => 0 });
+  const first = sendNotifications(channels, [finding, another], {}, { signal: timeUp.signal, leftMs: () => 0 });
   await expect.poll(() => [store.alerts('shop', 'github').length, closed.length]).toEqual([2, 2]);
   timeUp.abort();
   expect(await first).toContain('Failed to send 2 messages to email: no response from the mail server (timed out).');
   await Promise.all(closed);
-  for (const _ of ['next', 'after next']) await night(emailAt(receivers.smtp), [finding, resolved(another)]);
+  for (const _ of ['next', 'after next']) await sendNotifications(emailAt(receivers.smtp), [finding, resolved(another)]);
   expect(receivers.mails.map((mail) => /^Subject: (.*)/m.exec(mail)?.[1])).toEqual([
     'New in shop: n3 is down',
     'Resolved in shop: n4 is down',
@@ -198,13 +208,13 @@ test.each(['smtps', 'smtp'])('mail over %s is encrypted, and the certificate is 
     disableReverseLookup: true,
     onData: (stream, { secure }, done) => void stream.resume().on('end', () => encrypted.push(secure) && done()),
   });
-  // The first client hangs up on the built-in certificate.
+  // The first client rejects the built-in certificate and disconnects.
   server.on('error', () => undefined).listen(0, '127.0.0.1');
   onTestFinished(() => new Promise<void>((resolve) => server.close(resolve)));
   await once(server.server, 'listening');
   const url = `${scheme}://127.0.0.1:${portOf(server.server.address())}`;
-  expect(await night(emailAt(url), [finding], {}, { ...startTimeLimit(), leftMs: () => 0 })).toContain('certificate');
-  await night(emailAt(`${url}?tls.rejectUnauthorized=false`), [finding]);
+  expect(await sendNotifications(emailAt(url), [finding], {}, { ...startTimeLimit(), leftMs: () => 0 })).toContain('certificate');
+  await sendNotifications(emailAt(`${url}?tls.rejectUnauthorized=false`), [finding]);
   expect(encrypted).toEqual([true]);
 });
 
@@ -225,10 +235,10 @@ describe('a mail server', () => {
   ])('that responds with %i once: %s', async (code, expected) => {
     const replies = [reply(code)];
     const host = await startSmtp({ onMailFrom: (_from, _session, done) => done(replies.pop()) });
-    expect(await night(emailAt(`smtp://${host}`), [finding])).toContain(expected);
+    expect(await sendNotifications(emailAt(`smtp://${host}`), [finding])).toContain(expected);
   });
 
-  test('that rejects the login gets no second one', async () => {
+  test('that rejects the login gets no second attempt', async () => {
     let logins = 0;
     const host = await startSmtp({
       onAuth(_login, _session, done) {
@@ -236,27 +246,27 @@ describe('a mail server', () => {
         done(reply(535));
       },
     });
-    expect(await night(emailAt(`smtp://me:wrong@${host}`), [finding, another])).toContain('Failed to send 2 messages');
+    expect(await sendNotifications(emailAt(`smtp://me:wrong@${host}`), [finding, another])).toContain('Failed to send 2 messages');
     expect(logins).toBe(1);
   });
 
   test('that rejects one recipient: it is named once, and the others get their mail', async () => {
     const host = await startSmtp({ onRcptTo: ({ address }, _, done) => done(address.startsWith('ops') ? null : reply(550)) });
     const email = { ...emailAt(`smtp://${host}`).email, to: ['ops@example.test', 'oncal@example.test'] };
-    expect(await night({ email }, [finding, another])).toMatch(
+    expect(await sendNotifications({ email }, [finding, another])).toMatch(
       /^Failed to send mail to oncal@example.test: .*\n2 messages sent to email\n$/,
     );
   });
 });
 
 describe('behind a proxy', () => {
-  test('every HTTP channel arrives', async () => {
+  test('every HTTP channel delivers', async () => {
     await using receivers = await startReceivers();
     await using proxy = await startForwardProxy({ hosts: { 'service.test:80': Number(new URL(receivers.url).port) }, login: 'me:p@ss' });
     const url = 'http://service.test';
     const channels = { slack: secret(url), teams: secret(url), webhook: { url: secret(url) }, ...pagerdutyAt(url), ...githubAt(url) };
     const env = { HTTP_PROXY: proxy.url.replace('//', '//me:p%40ss@'), ALL_PROXY: 'socks5://127.0.0.1:1' };
-    expect((await night(channels, [finding], env)).match(/1 message sent/g)).toHaveLength(5);
+    expect((await sendNotifications(channels, [finding], env)).match(/1 message sent/g)).toHaveLength(5);
   });
 
   test.each([
@@ -267,7 +277,7 @@ describe('behind a proxy', () => {
   ])('the cause is named: %s %o', async (scheme, options, expected) => {
     await using proxy = await startForwardProxy({ hosts: {}, ...options });
     const url = options === undefined ? CLOSED_URL : proxy.url;
-    const stderr = await night(
+    const stderr = await sendNotifications(
       pagerdutyAt(`${scheme}://service.test`),
       [finding],
       { [`${scheme}_proxy`]: url },

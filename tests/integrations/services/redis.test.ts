@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files use this syntax for variables
 import { runChecks } from 'aisbf-check';
 import { holdPort } from 'fake-aisbf/net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   warden = await startWarden();
   const bus = await holdPort();
   warden.onRelease(bus.release);
-  // It serves no slot, so it rejects every key.
+  // The server owns no hash slot, so it rejects every key.
   const { endpoint } = await startRedis(warden, { name: 'redis', args: ['--cluster-enabled', 'yes', '--cluster-port', String(bus.port)] });
   host = `${endpoint.host}:${endpoint.port}`;
 });

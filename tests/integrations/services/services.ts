@@ -5,7 +5,7 @@ import { httpServer } from '../../probe/support/servers.js';
 
 type Reply = readonly [status: number, body?: unknown, headers?: Readonly<Record<string, string>>];
 
-/** A JSON service on loopback that remembers the bodies that it accepted. */
+/** Starts a JSON service on loopback that records its statuses and the bodies that it accepted. */
 export async function startService(respond: (body: string, request: IncomingMessage) => Reply = () => [200]) {
   const accepted: string[] = [];
   const statuses: number[] = [];
@@ -26,7 +26,7 @@ const event = z.union([
   z.object({ ...keys, event_action: z.literal('resolve') }),
 ]);
 
-/** Keeps the limits of Events API v2, and pages only for a key without an open alert. */
+/** Starts a fake PagerDuty that enforces the limits of Events API v2, and pages only for a key without an open alert. */
 export async function startPagerDuty() {
   const open = new Set<string>();
   const pages: string[] = [];
@@ -51,7 +51,7 @@ interface Issue extends z.infer<typeof newIssue> {
   readonly state: string;
 }
 
-/** Keeps GitHub's filters, pages and limits, and drops the labels of a token without push access. */
+/** Starts a fake GitHub with the real filters, pagination and limits. It drops the labels if the token has no push access. */
 export async function startGitHub({ type, canPush }: { readonly type: string; readonly canPush: boolean }) {
   const user = { login: 'checks', type };
   const issues: Issue[] = [];

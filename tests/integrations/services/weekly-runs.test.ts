@@ -9,7 +9,7 @@ import { aWorkspace } from '../../cli/command-line.js';
 const page = readFileSync(new URL('../../../docs/ci.md', import.meta.url), 'utf8');
 const [step] = z.tuple([z.object({ run: z.string() })]).parse(parse(/^- name: restore the history[^`]*/m.exec(page)?.[0] ?? ''));
 
-/** Lists runs, the newest first, and fails to download an artifact that a run lacks. */
+/** A stand-in for `gh`. It lists runs, the newest first, and fails to download an artifact that a run lacks. */
 const GH = 'gh() { if [ "$2" = list ]; then ls -r runs; else cp -r "runs/$3/$5" "$7"; fi; }';
 
 test.each([
@@ -18,9 +18,9 @@ test.each([
   ['two good runs', ['1/aisbf-check/history.sqlite', '2/aisbf-check/history.sqlite'], '2'],
   ['runs that ended early', ['1/aisbf-check/history.sqlite', '2/aisbf-check/log.txt', '3/cancelled'], '1'],
 ])('without a cache, the documented step restores the latest history: %s', async (_, files, expected) => {
-  await using place = await aWorkspace();
-  for (const file of files) await place.write(`runs/${file}`, file.charAt(0));
-  await execa('bash', ['-e', '-c', `${GH}\n${step.run}`], { cwd: place.folder, env: { RUNNER_TEMP: place.folder } });
-  const history = join(place.folder, 'reports/history.sqlite');
+  await using workspace = await aWorkspace();
+  for (const file of files) await workspace.write(`runs/${file}`, file.charAt(0));
+  await execa('bash', ['-e', '-c', `${GH}\n${step.run}`], { cwd: workspace.folder, env: { RUNNER_TEMP: workspace.folder } });
+  const history = join(workspace.folder, 'reports/history.sqlite');
   expect(existsSync(history) ? readFileSync(history, 'utf8') : undefined).toBe(expected);
 });

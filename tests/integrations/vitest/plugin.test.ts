@@ -31,7 +31,7 @@ const GOOD = { pages: { '/colours': { colours: ['red', 'green'] }, '/sizes': {} 
 const BAD = { pages: { '/colours': { colours: ['red', 'blue'] }, '/sizes': {} } };
 const SIZES = '- { name: the sizes are listed, request: GET /sizes }\n';
 
-test('spec files are tests beside those of the project, and every reporter shows where one fails', async () => {
+test('spec files run beside the tests of the project, and every reporter shows where a spec fails', async () => {
   const nodes = await startNodes(GOOD, GOOD, BAD);
   const yamlPlugin = `{ name: 'yaml', transform: (text, id) => id.endsWith('.yaml') ? 'export default ' + JSON.stringify(text) : null }`;
   const project = await projectWith(nodes, {
@@ -74,7 +74,7 @@ test('spec files are tests beside those of the project, and every reporter shows
   );
 });
 
-test('a list sends nothing, and filters send only what their tests need', async () => {
+test('vitest list sends nothing, and filters send only what the selected tests need', async () => {
   const nodes = await startNodes(GOOD, BAD);
   const project = await projectWith(nodes, { 'specs/colours.yaml': COLOURS, 'specs/sizes.yaml': `${SIZES}- { name: b, request: GET /b }` });
   expect((await project.vitest('list')).stdout).toContain('specs/colours.yaml > the colours are listed > on n2');
@@ -120,7 +120,7 @@ test.each([
   expect(exitCode).toBe(0);
 });
 
-test('watch mode runs what is saved, but neither it nor a retry calls a provider that has failed', async () => {
+test('watch mode runs saved specs, but neither it nor a retry calls a provider that has failed', async () => {
   await using node = await startFakeAisbf();
   node.behave({ kind: 'status', status: 500 }, 'alpha');
   const cluster = `name: fake\nnodes: [{ id: n1, url: "${node.url}" }]\nidentities: [{ id: ops, kind: global, token: "\${TOKEN}" }]\nspecs: [specs/]\n`;

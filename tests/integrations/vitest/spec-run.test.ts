@@ -46,7 +46,7 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   expect(findings.some((finding) => finding.outcome.state === 'failed')).toBe(state === 'failed');
 });
 
-test('a failure that the baseline has too is skipped', async () => {
+test('a failure that is also in the baseline is skipped', async () => {
   const record = join((await aProject({})).folder, 'run.ndjson');
   await run(FAILING, '', { record });
   expect((await run(FAILING, '', { baseline: record })).outcome).toMatchObject({
@@ -98,7 +98,7 @@ specs: [a.yaml]`,
   ]);
 });
 
-test('a failed provider is spared until its cooldown has ended', async () => {
+test('a failed provider is not called until its cooldown has ended', async () => {
   const failed = new FailedProviders((await aProject({})).folder, { name: 'shop' });
   failed.add([{ node: 'n1', provider: 'alpha' }], 0);
   expect(failed.recent(299_000)).toEqual([{ node: 'n1', provider: 'alpha' }]);

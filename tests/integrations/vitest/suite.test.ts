@@ -17,7 +17,7 @@ import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../..
 const root = join(import.meta.dirname, '../../..');
 let folder: string;
 let tiny: readonly TinyNode[];
-const sent = (): number => tiny.flatMap(({ requests }) => requests).length;
+const countRequests = (): number => tiny.flatMap(({ requests }) => requests).length;
 const writeCluster = (more = '') => writeFile(join(folder, 'aisbf-check.yaml'), tinyClusterFile(tiny) + more);
 
 beforeEach(async () => {
@@ -30,7 +30,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** What `clusterTests` does in that file, without defining tests. */
+/** Does what `clusterTests` does in `testFile`, without defining tests. */
 async function call(testFile: string, options: SuiteOptions<string> = {}) {
   const plan = await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, ...options });
   const run = await runForSuite(plan, { folder, testFile, onRerun: undefined, say: () => undefined });
@@ -41,7 +41,7 @@ const vitestResults = z.object({
   testResults: z.array(z.object({ assertionResults: z.array(z.object({ title: z.string(), status: z.string() })) })),
 });
 
-test('two files in parallel share one run, begin with its finding, and give Allure the id under either name', async () => {
+test('two parallel files share one run, list its finding first, and give Allure the same id with either naming style', async () => {
   await mkdir(join(folder, 'node_modules'));
   await symlink(join(root, 'packages', 'aisbf-check'), join(folder, 'node_modules', 'aisbf-check'));
   for (const name of ['vitest', 'allure-vitest']) await symlink(join(root, 'node_modules', name), join(folder, 'node_modules', name));
@@ -61,7 +61,7 @@ test('two files in parallel share one run, begin with its finding, and give Allu
   const [first, second] = vitestResults.parse(JSON.parse(stdout)).testResults.map(({ assertionResults }) => assertionResults[0]);
   expect(first).toEqual({ title: expect.stringMatching(/^finding: .*n3/), status: 'failed' });
   expect(second).toEqual(first);
-  expect((await readRecord(join(folder, 'run.ndjson'))).ended?.spent.requests).toBe(sent());
+  expect((await readRecord(join(folder, 'run.ndjson'))).ended?.spent.requests).toBe(countRequests());
 
   const results = join(folder, 'allure-results');
   const names = (await readdir(results)).filter((name) => name.endsWith('-result.json'));
@@ -74,7 +74,7 @@ test('two files in parallel share one run, begin with its finding, and give Allu
     );
 });
 
-test('other tokens, and the same call again, get a new run', async () => {
+test('different tokens or a repeated call start a new run', async () => {
   const { seed } = await call('a');
   expect((await call('b')).seed).toBe(seed);
   expect((await call('c', { env: { TINY_TOKEN: 'another-token' } })).seed).not.toBe(seed);
@@ -90,12 +90,12 @@ test.each<SuiteOptions>([{ nodes: ['n1'] }, { nodes: ['n1'], checks: ['identitie
   },
 );
 
-test('a typo is an error, for the compiler and before anything is sent', async () => {
+test('a typo is a compile error, and fails before any request is sent', async () => {
   expectTypeOf<{ checks: ['route-matrix'] }>().toExtend<SuiteOptions>();
   expectTypeOf<{ checks: ['route-matirx'] }>().not.toExtend<SuiteOptions>();
   await expect(call('a', { checks: ['route-matirx'] })).rejects.toThrow("the nearest is 'route-matrix'");
   await expect(call('a', { names: 'sentence', nodes: ['n9'] })).rejects.toThrow('there is no such node');
-  expect(sent()).toBe(0);
+  expect(countRequests()).toBe(0);
 });
 
 test('a request of a test carries the token, is recorded without it, and changes no finding', async () => {
@@ -109,13 +109,13 @@ test('a request of a test carries the token, is recorded without it, and changes
   await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow("the nearest is 'ops'");
   const record = await readRecord(path);
   expect(record.observations.at(-1)?.question).toMatchObject({ path: '/mine' });
-  expect(record.ended?.spent.requests).toBe(sent());
+  expect(record.ended?.spent.requests).toBe(countRequests());
   expect(await readFile(path, 'utf8')).not.toContain(TINY_TOKEN);
   const titles = ({ findings }: typeof document) => findings.map(({ title }) => title);
   expect(titles(assess(record, allChecks, { now: new Date() }).document)).toEqual(titles(document));
 });
 
-test('a request with another method follows the rules for specs', async () => {
+test('a request with a method other than GET follows the rules for specs', async () => {
   await using node = await startFakeAisbf();
   const identities = `[{ id: ops, kind: global, token: "\${OPS}" }, { id: probe, kind: user, username: alice, harness: true, token: "\${PROBE}" }]`;
   await writeFile(join(folder, 'aisbf-check.yaml'), `name: fake\nnodes: [{ id: n1, url: "${node.url}" }]\nidentities: ${identities}\n`);
@@ -146,12 +146,12 @@ test('a request with another method follows the rules for specs', async () => {
   expect(node.requests()).toHaveLength(calls);
 });
 
-test('the run and the requests of its tests have one budget', async () => {
+test('the run and the requests of its tests share one budget', async () => {
   const budget = 40;
   await writeCluster(`budget: { requests: ${budget} }\n`);
   const [node] = (await call('a', { checks: ['same-version'], run: 'own' })).nodes;
-  expect(sent()).toBeLessThan(budget);
-  for (let left = budget - sent(); left > 0; left--) await node?.request('/');
+  expect(countRequests()).toBeLessThan(budget);
+  for (let left = budget - countRequests(); left > 0; left--) await node?.request('/');
   await expect(node?.request('/')).rejects.toThrow(`the budget of ${budget} requests is used up`);
-  expect(sent()).toBe(budget);
+  expect(countRequests()).toBe(budget);
 });

@@ -17,12 +17,12 @@ test('run ${nth} of ' + document.cluster + ' ended with ' + document.exitCode, (
 `;
 
 interface Session extends AsyncDisposable {
-  /** Saves the suite until Vitest has run what was saved. */
+  /** Saves the test file repeatedly until Vitest has run the saved version. */
   save(nth: number, options?: string): Promise<void>;
 }
 
-/** A real `vitest --watch` over a suite of its own. Nothing waits for a time: only for what Vitest says. */
-async function aSession(clusterFile: string, env: Readonly<Record<string, string>>, pool: string): Promise<Session> {
+/** Starts a real `vitest --watch` in a temporary project. The session waits for Vitest's output, never for a fixed time. */
+async function startSession(clusterFile: string, env: Readonly<Record<string, string>>, pool: string): Promise<Session> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-watch-'));
   await mkdir(join(folder, 'node_modules'));
   await symlink(join(root, 'packages', 'aisbf-check'), join(folder, 'node_modules', 'aisbf-check'));
@@ -32,7 +32,7 @@ async function aSession(clusterFile: string, env: Readonly<Record<string, string
   await writeFile(join(folder, 'vitest.config.mjs'), PLAIN_CONFIG);
   const file = join(folder, 'cluster.test.js');
   await writeFile(file, suite(0));
-  let said = '';
+  let output = '';
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = execa(process.execPath, [vitest, '--watch', '--reporter=verbose', `--pool=${pool}`], {
     cwd: folder,
@@ -43,14 +43,14 @@ async function aSession(clusterFile: string, env: Readonly<Record<string, string
     all: true,
   });
   child.all.on('data', (data) => {
-    said += String(data);
+    output += String(data);
   });
   const save: Session['save'] = async (nth, options) => {
     await vi.waitFor(
       async () => {
-        // Again and again: its watcher may not be ready yet.
+        // The save is repeated because Vitest's file watcher may not be ready yet.
         if (nth > 0) await writeFile(file, suite(nth, options));
-        await vi.waitFor(() => expect(said).toContain(`run ${nth} of tiny ended with 0`), { timeout: 5_000, interval: 50 });
+        await vi.waitFor(() => expect(output).toContain(`run ${nth} of tiny ended with 0`), { timeout: 5_000, interval: 50 });
       },
       { timeout: 100_000, interval: 50 },
     );
@@ -68,7 +68,7 @@ async function aSession(clusterFile: string, env: Readonly<Record<string, string
 describe.each(['forks', 'threads'])('vitest --watch with %s', (pool) => {
   test('probes in its first run only, until the options change', { timeout: 240_000 }, async () => {
     await using node = await startTinyNode();
-    await using session = await aSession(tinyClusterFile([node]), {}, pool);
+    await using session = await startSession(tinyClusterFile([node]), {}, pool);
     await session.save(0);
     const first = node.requests.length;
     expect(first).toBeGreaterThan(0);
@@ -80,17 +80,17 @@ describe.each(['forks', 'threads'])('vitest --watch with %s', (pool) => {
   });
 });
 
-describe('where it is told to probe', () => {
-  test('by the variable', { timeout: 240_000 }, async () => {
+describe('probing on every rerun', () => {
+  test('is enabled by AISBF_CHECK_WATCH=probe', { timeout: 240_000 }, async () => {
     await using node = await startTinyNode();
-    await using session = await aSession(tinyClusterFile([node]), { AISBF_CHECK_WATCH: 'probe' }, 'forks');
+    await using session = await startSession(tinyClusterFile([node]), { AISBF_CHECK_WATCH: 'probe' }, 'forks');
     await session.save(0);
     const first = node.requests.length;
     await session.save(1);
     expect(node.requests.length).toBeGreaterThan(first);
   });
 
-  test('the option is stronger than the variable, and nothing else is taken', () => {
+  test('prefers the option to the variable, and rejects other values', () => {
     expect(onRerunOf({}, {})).toBe('reuse');
     expect(onRerunOf({}, { AISBF_CHECK_WATCH: 'probe' })).toBe('probe');
     expect(onRerunOf({ onRerun: 'reuse' }, { AISBF_CHECK_WATCH: 'probe' })).toBe('reuse');

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { type BalancerOptions, startBalancer } from '../../../packages/lab/src/net/balancer.js';
 import { nobody, sayingServer, streamingServer } from './support/http-server.js';
 
-const said = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
+const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
 
 async function balancerOver(options: BalancerOptions) {
   const balancer = await startBalancer(options);
@@ -19,17 +19,17 @@ async function send(url: string, headers: Record<string, string> = {}) {
   return { status: response.statusCode, headers: response.headers, text };
 }
 
-test('requests go round strictly, and the header names who answered', async () => {
+test('uses strict round robin, and names the upstream in a header', async () => {
   const upstreams = await Promise.all(['a', 'b', 'c'].map(async (name) => ({ name, endpoint: await sayingServer(name) })));
   const balancer = await balancerOver({ upstreams, header: 'x-test-upstream' });
   const responses = [];
   for (const turn of [1, 2, 3, 4, 5, 6]) responses.push(await send(`${balancer.url}/path?turn=${turn}`));
-  expect(responses.map(({ text }) => said.parse(JSON.parse(text)).name)).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
+  expect(responses.map(({ text }) => echoSchema.parse(JSON.parse(text)).name)).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
   expect(responses.map(({ headers }) => headers['x-test-upstream'])).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
-  expect(said.parse(JSON.parse(responses[0]?.text ?? '')).url).toBe('/path?turn=1');
+  expect(echoSchema.parse(JSON.parse(responses[0]?.text ?? '')).url).toBe('/path?turn=1');
 });
 
-test('a refused upstream gives 502 in its name, and no other is asked instead', async () => {
+test('responds 502 with the name of an unreachable upstream, and tries no other', async () => {
   const balancer = await balancerOver({
     upstreams: [
       { name: 'dead', endpoint: await nobody() },
@@ -45,71 +45,71 @@ test('a refused upstream gives 502 in its name, and no other is asked instead', 
   ]);
 });
 
-test('settings change it while it runs, and healing takes them back', async () => {
+test('applies settings while it runs, and revert restores the original ones', async () => {
   const one = { name: 'one', endpoint: await sayingServer('one') };
   const two = { name: 'two', endpoint: await sayingServer('two') };
   const balancer = await balancerOver({ upstreams: [one], header: 'x-test-upstream' });
   balancer.setUpstreams([two]);
   balancer.setHeader(undefined);
   balancer.dropRequestHeader('Authorization');
-  const sick = await send(balancer.url, { authorization: 'Bearer x', 'x-kept': 'y' });
-  expect(sick.headers['x-test-upstream']).toBeUndefined();
-  expect(said.parse(JSON.parse(sick.text))).toMatchObject({ name: 'two', headers: { 'x-kept': 'y' } });
-  expect(said.parse(JSON.parse(sick.text)).headers).not.toHaveProperty('authorization');
+  const changed = await send(balancer.url, { authorization: 'Bearer x', 'x-kept': 'y' });
+  expect(changed.headers['x-test-upstream']).toBeUndefined();
+  expect(echoSchema.parse(JSON.parse(changed.text))).toMatchObject({ name: 'two', headers: { 'x-kept': 'y' } });
+  expect(echoSchema.parse(JSON.parse(changed.text)).headers).not.toHaveProperty('authorization');
 
   balancer.revert();
   const reverted = await send(balancer.url, { authorization: 'Bearer x' });
   expect(reverted.headers['x-test-upstream']).toBe('one');
-  expect(said.parse(JSON.parse(reverted.text))).toMatchObject({ name: 'one', headers: { authorization: 'Bearer x' } });
+  expect(echoSchema.parse(JSON.parse(reverted.text))).toMatchObject({ name: 'one', headers: { authorization: 'Bearer x' } });
 });
 
-test('without upstreams it says so', async () => {
+test('responds 502 if it has no upstreams', async () => {
   const balancer = await balancerOver({ upstreams: [] });
   expect(await send(balancer.url)).toMatchObject({ status: 502, text: 'Bad Gateway: no upstream\n' });
 });
 
-test('a stream passes as it comes', async () => {
+test('forwards a stream chunk by chunk', async () => {
   const upstream = await streamingServer();
   const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: upstream.endpoint }] });
   const response = await request(balancer.url);
   const chunks = response.body[Symbol.asyncIterator]();
-  // The upstream has not ended: only a balancer that does not wait for the end can give this.
+  // The upstream has not finished, so this chunk arrives only if the balancer does not buffer.
   expect(String((await chunks.next()).value)).toBe('first');
   upstream.finish();
   expect(String((await chunks.next()).value)).toBe(' last');
 });
 
-test('with held answers nothing comes before the end, then all of it', async () => {
+test('with buffering, sends nothing until the upstream has finished', async () => {
   const upstream = await streamingServer();
   const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: upstream.endpoint }], header: 'x-test-upstream' });
   balancer.bufferResponses(true);
-  let answered = false;
-  const answering = request(balancer.url).then((response) => {
-    answered = true;
+  let hasResponded = false;
+  const pending = request(balancer.url).then((response) => {
+    hasResponded = true;
     return response;
   });
   await upstream.asked;
-  // Whatever passes through is there after a request that went the same way and back.
+  // An unbuffered response would have arrived by the end of this round trip to the same upstream.
   const direct = await request(`http://127.0.0.1:${upstream.endpoint.port}`);
   await direct.body[Symbol.asyncIterator]().next();
-  expect(answered).toBe(false);
+  expect(hasResponded).toBe(false);
   upstream.finish();
-  const response = await answering;
+  const response = await pending;
   expect(response.headers).toMatchObject({ 'content-length': '10', 'x-test-upstream': 'a' });
   expect(await response.body.text()).toBe('first last');
 });
 
-test.each([false, true])('an answer that breaks off is broken off for the client (held: %s)', async (held) => {
+test.each([false, true])('aborts the response to the client if the upstream aborts (buffered: %s)', async (isBuffered) => {
   const upstream = await streamingServer();
   const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: upstream.endpoint }] });
-  balancer.bufferResponses(held);
+  balancer.bufferResponses(isBuffered);
   const sending = request(balancer.url).then((response) => response.body.text());
   await upstream.asked;
   upstream.breakOff();
   await expect(sending).rejects.toThrow();
 });
 
-test('clients keep their connection', async () => {
+test('keeps client connections alive', async () => {
   const balancer = await balancerOver({ upstreams: [{ name: 'a', endpoint: await sayingServer('a') }] });
   let connections = 0;
   const dispatcher = new Agent({ connections: 1 }).on('connect', () => {
@@ -120,7 +120,7 @@ test('clients keep their connection', async () => {
   expect(connections).toBe(1);
 });
 
-test('leaves nobody out once its health checks are turned off, also where one was under way', async () => {
+test('ejects no upstream after health checks are turned off, even if one was in flight', async () => {
   const held: (() => void)[] = [];
   let arrived: () => void = () => undefined;
   const sent = new Promise<void>((resolve) => {

@@ -30,7 +30,7 @@ function shell(name: string, script: string, more: Partial<ChildOptions> = {}): 
 const stateOf = (pid: number) => /\) (\w)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
 
 describe('starting', () => {
-  test('waits until it is ready, and keeps what it writes', async () => {
+  test('waits until the process is ready, and captures its output', async () => {
     const child = await shell('good', 'echo one; echo two >&2; touch $MARK; exec sleep 1000');
     expect(child.alive()).toBe(true);
     expect(child.logTail()).toBe('one\ntwo');
@@ -40,46 +40,46 @@ describe('starting', () => {
     expect(await child.exited).toBeNull();
   });
 
-  test('one that ends says with what, and its last words', async () => {
+  test('reports the exit code and last output of a process that exits early', async () => {
     await expect(shell('bad', 'echo no disk left; exit 3')).rejects.toThrow(/^Failed to start bad: it ended with code 3\..*no disk left$/s);
   });
 
-  test('one that is never ready is killed', async () => {
+  test('kills a process that never becomes ready', async () => {
     const starting = shell('late', 'echo thinking; exec sleep 1000', { ready: async () => false, readyTimeoutMs: 300 });
     await expect(starting).rejects.toThrow(/^Failed to start late: it was not ready within 300 ms\..*thinking$/s);
     expect(processesOf(join(warden.dir, 'late.ready'))).toEqual([]);
   });
 
-  test('one whose readiness cannot be asked is not ready, and a hanging question does not hold up the end', async () => {
+  test('times out if the readiness check hangs or throws', async () => {
     const never = shell('mute', 'exec sleep 1000', { ready: () => new Promise(() => undefined), readyTimeoutMs: 300 });
     await expect(never).rejects.toThrow(/not ready within 300 ms/);
     const throwing = shell('throwing', 'exec sleep 1000', { ready: () => Promise.reject(new Error('refused')), readyTimeoutMs: 300 });
     await expect(throwing).rejects.toThrow(/not ready within 300 ms/);
   });
 
-  test('one that is not installed is named', async () => {
+  test('names a program that is not installed', async () => {
     await expect(shell('none', '', { command: 'no-such-program' })).rejects.toThrow(
       'Failed to start none: no-such-program cannot be run. Please check that it is installed.',
     );
   });
 });
 
-describe('ending', () => {
-  test('a stop is heard first', async () => {
+describe('stopping', () => {
+  test('sends SIGTERM first', async () => {
     const child = await shell('polite', 'trap "echo bye; exit 7" TERM; touch $MARK; while :; do sleep 0.05; done');
     await child.stop();
     expect(await child.exited).toBe(7);
     expect(child.logTail()).toContain('bye');
   });
 
-  test('one that does not hear is killed, its own children too', async () => {
+  test('kills a process that ignores SIGTERM, and its children', async () => {
     const child = await shell('deaf', 'trap "" TERM; sleep 1000 & touch $MARK; wait');
     await child.stop();
     expect(await child.exited).toBeNull();
     await expect.poll(() => processesOf(join(warden.dir, 'deaf.ready'))).toEqual([]);
   });
 
-  test('it may be asked twice', async () => {
+  test('allows repeated calls to stop and kill', async () => {
     const child = await shell('twice', 'touch $MARK; exec sleep 1000');
     await child.kill();
     await child.stop();
@@ -87,7 +87,7 @@ describe('ending', () => {
     expect(() => child.freeze()).toThrow('Failed to freeze twice: it has ended.');
   });
 
-  test.runIf(process.platform === 'linux')('a frozen one stands still, is thawed, and can be stopped while frozen', async () => {
+  test.runIf(process.platform === 'linux')('freezes and thaws a process, and stops it while it is frozen', async () => {
     const child = await shell('cold', 'touch $MARK; exec sleep 1000');
     child.freeze();
     await expect.poll(() => stateOf(child.pid)).toBe('T');
@@ -99,7 +99,7 @@ describe('ending', () => {
   });
 });
 
-test('a script that is not built is said to be so', () => {
+test('reports a script that has not been built', () => {
   expect(() => labScript('none.js')).toThrow(/Please run npm run build\.$/);
   expect(existsSync(labScript('process/warden-main.js'))).toBe(true);
 });

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { type Egress, startEgress } from '../../../packages/lab/src/net/egress.js';
 import { sayingServer } from './support/http-server.js';
 
-const said = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
+const echoSchema = z.object({ name: z.string(), url: z.string(), headers: z.record(z.string(), z.unknown()) });
 
 let egress: Egress;
 
@@ -18,7 +18,7 @@ beforeEach(async () => {
   onTestFinished(() => egress.close());
 });
 
-/** A request as httpx sends it through HTTP_PROXY: the whole address in its first line. */
+/** Sends a request as httpx does through HTTP_PROXY, with the absolute URL in the request line. */
 function absoluteForm(address: string): Promise<{ status: number | undefined; body: string }> {
   const { hostname, port } = new URL(egress.url);
   return new Promise((resolve, reject) => {
@@ -29,7 +29,7 @@ function absoluteForm(address: string): Promise<{ status: number | undefined; bo
   });
 }
 
-/** Through a tunnel, as undici asks. */
+/** Sends a request through a CONNECT tunnel, as undici does. */
 async function tunnelled(address: string): Promise<{ status: number; body: string }> {
   const dispatcher = new ProxyAgent({ uri: egress.url, proxyTunnel: true });
   try {
@@ -40,14 +40,14 @@ async function tunnelled(address: string): Promise<{ status: number; body: strin
   }
 }
 
-const ways = [
+const proxyModes = [
   ['in absolute form', absoluteForm],
   ['through CONNECT', tunnelled],
 ] as const;
 
-test.each(ways)('a known host is reached %s, by its own wire', async (_way, send) => {
+test.each(proxyModes)('a known host is reached %s, through its own wire', async (_way, send) => {
   const { body } = await send('http://two.internal/v1/models?x=1');
-  const { name, url, headers } = said.parse(JSON.parse(body));
+  const { name, url, headers } = echoSchema.parse(JSON.parse(body));
   expect({ name, url, host: headers['host'] }).toEqual({ name: 'two', url: '/v1/models?x=1', host: 'two.internal' });
   expect([egress.wire('one.internal').connections, egress.wire('two.internal').connections]).toEqual([0, 1]);
 });
@@ -58,7 +58,7 @@ test('an unknown host gives 502', async () => {
   expect(() => egress.wire('three.internal')).toThrow('Please choose one of one.internal, two.internal.');
 });
 
-test.each(ways)('a cut wire cuts this host only, %s', async (_way, send) => {
+test.each(proxyModes)('a cut wire affects only its own host, %s', async (_way, send) => {
   await egress.wire('one.internal').refuse();
   await expect(send('http://one.internal/')).rejects.toThrow();
   expect((await send('http://two.internal/')).status).toBe(200);
@@ -66,7 +66,7 @@ test.each(ways)('a cut wire cuts this host only, %s', async (_way, send) => {
   expect((await send('http://one.internal/')).status).toBe(200);
 });
 
-test('a host may be led elsewhere', async () => {
+test('a host can be redirected to another endpoint', async () => {
   egress.setHost('one.internal', await sayingServer('other'));
-  expect(said.parse(JSON.parse((await absoluteForm('http://one.internal/')).body)).name).toBe('other');
+  expect(echoSchema.parse(JSON.parse((await absoluteForm('http://one.internal/')).body)).name).toBe('other');
 });

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { tcpClient } from './support/tcp-client.js';
 
-test('a held port refuses connections, can be listened on by who knows it, and is given to nobody else', async () => {
+test('a held port refuses connections, allows an explicit listen, and stays reserved afterwards', async () => {
   const hold = await holdPort();
   onTestFinished(() => hold.release());
   const refused = await tcpClient(hold.port);
@@ -23,7 +23,7 @@ test('a held port refuses connections, can be listened on by who knows it, and i
   expect(again.error()).toBe('ECONNREFUSED');
 });
 
-test('no port is chosen that Docker publishes next: it takes them in turn from the lowest, held or not', async () => {
+test('avoids the lowest ephemeral ports, which Docker publishes in order even if they are held', async () => {
   const lowest = Number.parseInt(await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8'), 10);
   const holds = await Promise.all(Array.from({ length: 100 }, () => holdPort()));
   onTestFinished(() => {
@@ -42,7 +42,7 @@ test('a port in use cannot be held', async () => {
   await expect(holdPort(port)).rejects.toThrow(`Failed to hold port ${port}: it is in use.`);
 });
 
-test('a port that somebody has for a moment is waited for', async () => {
+test('waits for a port that is briefly in use', async () => {
   const server = createServer();
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -18,7 +18,7 @@ describe('a line of MONITOR', () => {
     ['+1339518083.107412 [0 127.0.0.1:1] "get" "a\\" \\"b\\\\\\r\\n\\xe9]"', { host: '127.0.0.1', command: 'GET', key: 'a" "b\\\r\né]' }],
   ])('%s', (line, command) => expect(monitorLine(line)).toEqual(command));
 
-  it.each(['+OK', '-ERR unknown command', '$-1', '+1339518083.107412 [0 127.0.0.1:1]', ''])('%j is none', (line) =>
+  it.each(['+OK', '-ERR unknown command', '$-1', '+1339518083.107412 [0 127.0.0.1:1]', ''])('%j is not a command', (line) =>
     expect(monitorLine(line)).toBeUndefined(),
   );
 });
@@ -35,7 +35,7 @@ describe('watching a real Redis', () => {
 
   const dial = () => new Redis({ ...redis.endpoint });
 
-  it('tells what was written meanwhile, and by whom; nothing of before and after', async () => {
+  it('reports the writes during the callback with their client, and none before or after', async () => {
     await redis.command('SET', 'endpoint:before', '1');
     const seen = await watchRedis(redis.endpoint, async () => {
       await redis.command('SETEX', 'endpoint:"a"\r\n', '10', 'x');
@@ -47,7 +47,7 @@ describe('watching a real Redis', () => {
     expect(seen.map(({ command }) => command)).toContain('GET');
   });
 
-  it('begins and ends whatever others ask at that moment', async () => {
+  it('starts and stops while other clients send commands', async () => {
     const others = Array.from({ length: 10 }, dial);
     const busy = new AbortController();
     const sending = others.map(async (other) => {
@@ -66,14 +66,14 @@ describe('watching a real Redis', () => {
     }
   });
 
-  it('what is thrown meanwhile is thrown on, and the connection is closed', async () => {
+  it('rethrows an error of the callback and closes the connection', async () => {
     await expect(watchRedis(redis.endpoint, () => Promise.reject(new Error('the node is dead')))).rejects.toThrow('the node is dead');
     await expect.poll(async () => String(await redis.command('CLIENT', 'LIST'))).not.toContain('cmd=monitor');
   });
 });
 
-describe('where it cannot watch it says why', () => {
-  const answering = async (response: string) => {
+describe('reports why it cannot watch', () => {
+  const startServerReplying = async (response: string) => {
     const server = createServer((socket) => socket.on('error', () => undefined).end(response));
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -84,12 +84,12 @@ describe('where it cannot watch it says why', () => {
     ['-NOAUTH Authentication required.\r\n', /^Failed to watch Redis at 127\.0\.0\.1:\d+: -NOAUTH Authentication required\..* Please /],
     ['', /^Failed to watch Redis at 127\.0\.0\.1:\d+: it closed the connection\. Please /],
   ])('%j', async (response, message) => {
-    const server = await answering(response);
+    const server = await startServerReplying(response);
     await expect(watchRedis(server.endpoint, () => Promise.reject(new Error('never asked')))).rejects.toThrow(message);
     server.close();
   });
 
-  it('nobody there', async () => {
+  it('connection refused', async () => {
     await expect(
       watchRedis({ host: '127.0.0.1', port: Number(new URL(CLOSED_URL).port) }, () => Promise.reject(new Error('never asked'))),
     ).rejects.toThrow(/^Failed to watch Redis at 127\.0\.0\.1:\d+: .*ECONNREFUSED/);

@@ -34,17 +34,17 @@ describe('MariaDB', () => {
     }
   };
 
-  test('root speaks, with parameters', async () => {
+  test('runs parameterised queries as root', async () => {
     expect(await database.root('INSERT INTO shop.items VALUES (?, ?)', [1, "o'clock"])).toEqual([]);
     expect(await database.root('SELECT * FROM shop.items WHERE id = ?', [1])).toEqual([{ id: 1, name: "o'clock" }]);
     await expect(database.root('SELECT * FROM shop.nothing')).rejects.toThrow(/^Failed to query MariaDB db: .*nothing/);
   });
 
-  test('accounts for % come in over TCP', async () => {
+  test('accounts for % can log in over TCP', async () => {
     expect(await asSeller(database, 'SELECT 1 AS one')).toEqual([{ one: 1 }]);
   });
 
-  test('stopped it refuses; started again it has the same port and data', async () => {
+  test('refuses connections while stopped, and restarts with the same port and data', async () => {
     await database.root("REPLACE INTO shop.items VALUES (2, 'kept')");
     const { port } = database.endpoint;
     await database.stop();
@@ -55,7 +55,7 @@ describe('MariaDB', () => {
     expect(await asSeller(database, 'SELECT name FROM shop.items WHERE id = 2')).toEqual([{ name: 'kept' }]);
   });
 
-  test('frozen it accepts and is silent; thawed it answers', async () => {
+  test('accepts connections but hangs while frozen, and responds after thawing', async () => {
     database.freeze();
     await expect(asSeller(database, 'SELECT 1 AS one')).rejects.toThrow(/ETIMEDOUT/);
     expect(await isRefused(database.endpoint.port)).toBe(false);
@@ -63,7 +63,7 @@ describe('MariaDB', () => {
     expect(await asSeller(database, 'SELECT 1 AS one')).toEqual([{ one: 1 }]);
   });
 
-  test('two have nothing in common', async () => {
+  test('two servers share no data or port', async () => {
     const other = await startMariadb(warden, { name: 'db-clone' });
     expect(await other.root("SHOW DATABASES LIKE 'shop'")).toEqual([]);
     expect(other.endpoint.port).not.toBe(database.endpoint.port);
@@ -78,14 +78,14 @@ describe('Redis', () => {
     redis = await startRedis(warden, { name: 'redis' });
   });
 
-  test('commands, by database', async () => {
+  test('runs commands in the selected database', async () => {
     expect(await redis.command('SET', 'a', '1')).toBe('OK');
     expect(await redis.command('GET', 'a')).toBe('1');
     expect(await redis.commandIn(3, 'GET', 'a')).toBeNull();
     await expect(redis.command('LPUSH', 'a', 'x')).rejects.toThrow(/WRONGTYPE/);
   });
 
-  test('stopped it refuses; started again it has the same port and no keys', async () => {
+  test('refuses connections while stopped, and restarts with the same port and no keys', async () => {
     await redis.command('SET', 'b', '1');
     const { port } = redis.endpoint;
     await redis.stop();
@@ -96,7 +96,7 @@ describe('Redis', () => {
     expect(await redis.command('GET', 'b')).toBeNull();
   });
 
-  test('frozen it is silent; thawed it answers', async () => {
+  test('hangs while frozen, and responds after thawing', async () => {
     redis.freeze();
     await expect(redis.command('PING')).rejects.toThrow('Failed to send PING to Redis');
     expect(await isRefused(redis.endpoint.port)).toBe(false);

@@ -40,13 +40,16 @@ const completion = z.object({
 const generated = z.object({ response: z.string(), done: z.literal(true), prompt_eval_count: z.number(), eval_count: z.number() });
 
 describe('protocols', () => {
-  test.each(['/v1/chat/completions', '/chat/completions'])('OpenAI completions at %s carry the name and a number', async (path) => {
-    const before = await upstreams.count('red');
-    const { text } = await send('red', path, { model: 'm1', messages: MESSAGES });
-    const { id, choices } = completion.parse(JSON.parse(text));
-    expect(id).toBe(`chatcmpl-red-${before + 1}`);
-    expect(choices[0].message.content).toContain(`red n=${before + 1}`);
-  });
+  test.each(['/v1/chat/completions', '/chat/completions'])(
+    'OpenAI completions at %s contain the provider name and a request number',
+    async (path) => {
+      const before = await upstreams.count('red');
+      const { text } = await send('red', path, { model: 'm1', messages: MESSAGES });
+      const { id, choices } = completion.parse(JSON.parse(text));
+      expect(id).toBe(`chatcmpl-red-${before + 1}`);
+      expect(choices[0].message.content).toContain(`red n=${before + 1}`);
+    },
+  );
 
   test('OpenAI streams are events that end with [DONE]', async () => {
     const { headers, text } = await chat('red', { stream: true });
@@ -59,7 +62,7 @@ describe('protocols', () => {
     expect(words.join('')).toMatch(/^hello from red n=\d+ model=m1$/);
   });
 
-  test('Ollama answers whole and as lines', async () => {
+  test('Ollama responds with one JSON object, or streams JSON lines', async () => {
     expect(generated.parse(JSON.parse((await generate('blue', 'hi')).text)).response).toMatch(/^hello from blue n=\d+/);
     const { headers, text } = await generate('blue', 'hi', { stream: true });
     expect(headers['content-type']).toContain('application/x-ndjson');
@@ -74,7 +77,7 @@ describe('protocols', () => {
     expect(text).toContain('"m1"');
   });
 
-  test('embeddings are answered, unknown paths are not', async () => {
+  test('serves embeddings, and responds 404 to unknown paths', async () => {
     expect((await send('red', '/v1/embeddings', { model: 'm1', input: 'x' })).text).toMatch(/"embedding":\[([-\d.]+,){767}[-\d.]+\]/);
     expect((await send('red', '/nowhere')).status).toBe(404);
   });
@@ -91,7 +94,7 @@ describe('choosing a model for a node', () => {
     );
   });
 
-  test('messages are read too, and the choice may be set', async () => {
+  test('reads chat messages too, and a test can set the choice', async () => {
     await upstreams.select('red', 'second');
     const { text } = await chat('red', {
       messages: [
@@ -106,31 +109,31 @@ describe('choosing a model for a node', () => {
 });
 
 describe('behaviours', () => {
-  const sick = async (behaviour: Behaviour) => {
+  const injectBehaviour = async (behaviour: Behaviour) => {
     await upstreams.behave('red', behaviour);
-    // Its neighbour is well whatever happens to it.
+    // The other provider must stay healthy.
     expect((await chat('blue')).status).toBe(200);
   };
 
-  test('a status, with and without Retry-After; listings go on', async () => {
-    await sick({ kind: 'status', status: 429, retryAfter: 7 });
+  test('status: fails completions with or without Retry-After, and still lists models', async () => {
+    await injectBehaviour({ kind: 'status', status: 429, retryAfter: 7 });
     expect(await chat('red')).toMatchObject({ status: 429, headers: { 'retry-after': '7' } });
     expect((await send('red', '/api/tags')).status).toBe(200);
-    await sick({ kind: 'status', status: 503 });
+    await injectBehaviour({ kind: 'status', status: 503 });
     const response = await generate('red', 'hi');
     expect(response.status).toBe(503);
     expect(response.headers).not.toHaveProperty('retry-after');
   });
 
-  test('slow answers come no sooner than that', async () => {
-    await sick({ kind: 'slow', ms: 150 });
+  test('slow: delays the response by at least the given time', async () => {
+    await injectBehaviour({ kind: 'slow', ms: 150 });
     const start = performance.now();
     expect((await chat('red')).status).toBe(200);
     expect(performance.now() - start).toBeGreaterThanOrEqual(145);
   });
 
-  test('a hanging one answers when it is healed', async () => {
-    await sick({ kind: 'hang' });
+  test('hang: responds only after the revert', async () => {
+    await injectBehaviour({ kind: 'hang' });
     const before = await upstreams.count('red');
     const sending = chat('red');
     await expect.poll(() => upstreams.count('red')).toBe(before + 1);
@@ -139,31 +142,31 @@ describe('behaviours', () => {
     expect((await sending).status).toBe(200);
   });
 
-  test('broken JSON, whole and streamed', async () => {
-    await sick({ kind: 'broken-json' });
+  test('broken-json: sends malformed JSON, streamed or not', async () => {
+    await injectBehaviour({ kind: 'broken-json' });
     for (const { status, text } of [await chat('red'), await generate('red', 'hi'), await chat('red', { stream: true })]) {
       expect(status).toBe(200);
       expect(() => JSON.parse(text.replace(/^data: /, ''))).toThrow(SyntaxError);
     }
   });
 
-  test('a stream that stops, and an answer that stops', async () => {
-    await sick({ kind: 'truncated-stream' });
+  test('truncated-stream: aborts the response, streamed or not', async () => {
+    await injectBehaviour({ kind: 'truncated-stream' });
     await expect(chat('red', { stream: true })).rejects.toThrow();
     await expect(generate('red', 'hi', { stream: true })).rejects.toThrow();
     await expect(chat('red')).rejects.toThrow();
   });
 
-  test('usage as told, in both protocols', async () => {
-    await sick({ kind: 'usage', totalTokens: 5000 });
+  test('usage: reports the given token count in both protocols', async () => {
+    await injectBehaviour({ kind: 'usage', totalTokens: 5000 });
     expect(completion.parse(JSON.parse((await chat('red')).text)).usage.total_tokens).toBe(5000);
     const { prompt_eval_count, eval_count } = generated.parse(JSON.parse((await generate('red', 'hi')).text));
     expect(prompt_eval_count + eval_count).toBe(5000);
   });
 
-  test('a refusing one closes its port, and comes back on the same one', async () => {
+  test('refuse: closes the port, and reopens it after the revert', async () => {
     const { port } = upstreams.endpoint('red');
-    await sick({ kind: 'refuse' });
+    await injectBehaviour({ kind: 'refuse' });
     await expect(chat('red')).rejects.toThrow(/ECONNREFUSED/);
     await upstreams.revert();
     expect((await chat('red')).status).toBe(200);
@@ -171,7 +174,7 @@ describe('behaviours', () => {
   });
 });
 
-test('what was asked is kept, by provider', async () => {
+test('records the requests of each provider', async () => {
   const before = (await upstreams.requests('blue')).length;
   await chat('blue', { model: 'm2' });
   await send('blue', '/v1/models');
@@ -181,7 +184,7 @@ test('what was asked is kept, by provider', async () => {
   ]);
 });
 
-test('a script outlasts the revert of behaviours, until another replaces it', async () => {
+test('a script survives the revert of behaviours, until another replaces it', async () => {
   await upstreams.script([{ when: { provider: 'red' }, text: 'Scripted.' }]);
   await upstreams.revert();
   expect((await chat('red')).text).toContain('Scripted.');
@@ -190,7 +193,7 @@ test('a script outlasts the revert of behaviours, until another replaces it', as
   expect((await chat('red')).text).toContain('hello from red');
 });
 
-test('a provider that is not there is named', async () => {
+test('an unknown provider is an error', async () => {
   expect(() => upstreams.endpoint('green')).toThrow('Please choose one of red, blue.');
   await expect(upstreams.behave('green', { kind: 'hang' })).rejects.toThrow(/green.*404/);
 });

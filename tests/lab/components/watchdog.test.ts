@@ -12,7 +12,7 @@ import { startWarden, sweep } from '../../../packages/lab/src/process/warden.js'
 import { ownLab, processesOf } from './support/own-lab.js';
 
 const onLinux = process.platform === 'linux';
-const patience = { timeout: 30_000 };
+const pollOptions = { timeout: 30_000 };
 
 function sleeper() {
   const child = spawn('sleep', ['1000'], { detached: true, stdio: 'ignore' });
@@ -20,21 +20,21 @@ function sleeper() {
   return child.pid ?? Number.NaN;
 }
 
-describe.runIf(onLinux)('nothing outlives its owner', () => {
-  test('not when the owner is killed', async () => {
+describe.runIf(onLinux)('no lab process outlives its owner', () => {
+  test('when the owner is killed', async () => {
     const { owner, dir } = await ownLab('stay');
     const commands = processesOf(dir).map(({ command }) => command);
     for (const part of ['mariadbd', 'redis-server', 'warden-main.js']) expect(commands.join('\n')).toContain(part);
     owner.kill('SIGKILL');
-    await expect.poll(() => processesOf(dir), patience).toEqual([]);
-    await expect.poll(() => existsSync(dir), patience).toBe(false);
+    await expect.poll(() => processesOf(dir), pollOptions).toEqual([]);
+    await expect.poll(() => existsSync(dir), pollOptions).toBe(false);
   });
 
-  test('not when the warden is killed with it: the next lab sweeps, and leaves living neighbours alone', async () => {
+  test('when the watchdog is killed too: the next lab cleans up, and leaves running labs alone', async () => {
     const neighbour = await ownLab('stay');
     const { owner, dir } = await ownLab('stay');
-    const keeper = processesOf(dir).find(({ command }) => command.includes('warden-main.js'));
-    process.kill(keeper?.pid ?? Number.NaN, 'SIGKILL');
+    const watchdogProcess = processesOf(dir).find(({ command }) => command.includes('warden-main.js'));
+    process.kill(watchdogProcess?.pid ?? Number.NaN, 'SIGKILL');
     owner.kill('SIGKILL');
     await once(owner, 'exit');
     const warden = await startWarden();
@@ -45,14 +45,14 @@ describe.runIf(onLinux)('nothing outlives its owner', () => {
     expect(processesOf(neighbour.dir)).toHaveLength(3);
   });
 
-  test('not when the owner just ends, which a warden does not hinder', async () => {
+  test('when the owner exits normally, which the watchdog does not delay', async () => {
     const { owner, dir } = await ownLab('leave');
     if (owner.exitCode === null) await once(owner, 'exit');
     expect(owner.exitCode).toBe(0);
-    await expect.poll(() => existsSync(dir), patience).toBe(false);
+    await expect.poll(() => existsSync(dir), pollOptions).toBe(false);
   });
 
-  test('grandchildren that left the group go too', async () => {
+  test('including grandchildren that left the process group', async () => {
     const warden = await startWarden();
     const child = await startChild({
       name: 'parent',
@@ -69,44 +69,44 @@ describe.runIf(onLinux)('nothing outlives its owner', () => {
   });
 });
 
-test('a release kills what was adopted and may be asked for twice', async () => {
+test('release kills adopted processes and can be called twice', async () => {
   const warden = await startWarden();
   expect(warden.dir.length).toBeLessThan(60);
   const pid = sleeper();
   const identity = identify(pid);
   warden.adopt(pid);
-  let letGo = 0;
+  let releaseCount = 0;
   warden.onRelease(() => {
-    letGo += 1;
+    releaseCount += 1;
   });
   await warden.release();
   await warden.release();
   expect(identity !== undefined && isAlive(identity)).toBe(false);
   expect(existsSync(warden.dir)).toBe(false);
-  expect(letGo).toBe(1);
+  expect(releaseCount).toBe(1);
 });
 
-test('a reused process number is not killed', async () => {
+test('a process with a reused pid is not killed', async () => {
   const gone = spawn('true');
   await once(gone, 'exit');
   const dir = join(tmpdir(), `aisbf-lab-${pidNamespace()}-${gone.pid}-1-abcdef`);
   const draft = mkdtempSync(join(tmpdir(), 'aisbf-draft-'));
   onTestFinished(() => rm(dir, { recursive: true, force: true }));
-  const innocent = sleeper();
-  writeFileSync(join(draft, 'adopted'), `${innocent} 1\n`);
+  const unrelatedPid = sleeper();
+  writeFileSync(join(draft, 'adopted'), `${unrelatedPid} 1\n`);
   renameSync(draft, dir);
   await sweep();
   expect(existsSync(dir)).toBe(false);
-  expect(identify(innocent)).toBeDefined();
+  expect(identify(unrelatedPid)).toBeDefined();
 });
 
-test.runIf(onLinux)('a zombie is no proof of life', async () => {
+test.runIf(onLinux)('a zombie does not count as alive', async () => {
   // A shell reaps its children, so the child is killed only after the shell has become `sleep`, which does not.
   const parent = spawn('sh', ['-c', 'sleep 1000 >/dev/null & echo $!; exec sleep 1000'], { stdio: ['ignore', 'pipe', 'ignore'] });
   onTestFinished(() => void parent.kill('SIGKILL'));
   const [line] = await once(createInterface(parent.stdout), 'line');
-  await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, 'utf8'), patience).toBe('sleep\n');
+  await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, 'utf8'), pollOptions).toBe('sleep\n');
   process.kill(Number(line), 'SIGKILL');
-  await expect.poll(() => identify(Number(line)), patience).toBeUndefined();
+  await expect.poll(() => identify(Number(line)), pollOptions).toBeUndefined();
   expect(existsSync(`/proc/${line}/stat`)).toBe(true);
 });

@@ -5,7 +5,7 @@ import { tcpClient } from './support/tcp-client.js';
 
 type Echo = Awaited<ReturnType<typeof echoServer>>;
 
-/** Vitest itself gives up after a second, which a busy machine may let pass. */
+/** Vitest's default timeout of 1 second is too short on a busy machine. */
 const eventually = (holds: () => void) => vi.waitFor(holds, 30_000);
 
 let echo: Echo;
@@ -21,13 +21,13 @@ afterEach(async () => {
 });
 
 async function client() {
-  const made = await tcpClient(wire.port);
-  onTestFinished(() => void made.socket.destroy());
-  return made;
+  const connection = await tcpClient(wire.port);
+  onTestFinished(() => void connection.socket.destroy());
+  return connection;
 }
 
 describe('a healthy wire', () => {
-  test('carries both directions and counts its connections', async () => {
+  test('forwards both directions and counts its connections', async () => {
     const one = await client();
     one.send('a');
     await eventually(() => expect(one.received()).toBe('one:a'));
@@ -35,7 +35,7 @@ describe('a healthy wire', () => {
     expect(wire.connections).toBe(2);
   });
 
-  test('carries the end of a side, and what the other still says after it', async () => {
+  test('forwards a half-close, and the data that the other side sends after it', async () => {
     const one = await client();
     one.socket.end('last');
     await one.closed;
@@ -43,7 +43,7 @@ describe('a healthy wire', () => {
     expect(one.error()).toBeUndefined();
   });
 
-  test('carries megabytes whole and in order', async () => {
+  test('forwards megabytes completely and in order', async () => {
     const one = await client();
     const sent = Array.from({ length: 40_000 }, (_, index) => `${index};`.padStart(64)).join('');
     one.send(sent);
@@ -51,7 +51,7 @@ describe('a healthy wire', () => {
     expect(one.received().replaceAll('one:', '')).toBe(sent);
   });
 
-  test.runIf(process.platform === 'linux')('dials from the address it was given', async () => {
+  test.runIf(process.platform === 'linux')('connects from the given source address', async () => {
     const from = await startWire({ name: 'from', to: echo.endpoint, from: '127.0.1.7' });
     onTestFinished(() => from.close());
     const one = await tcpClient(from.port);
@@ -61,7 +61,7 @@ describe('a healthy wire', () => {
     expect(echo.remoteAddresses).toEqual(['127.0.1.7']);
   });
 
-  test('resets the client where the target cannot be reached', async () => {
+  test('resets the client if the target is unreachable', async () => {
     echo.close();
     const one = await client();
     await one.closed;
@@ -69,8 +69,8 @@ describe('a healthy wire', () => {
   });
 });
 
-describe('toxics', () => {
-  test('a delay holds the answer back, and healing lets it go at once', async () => {
+describe('network faults', () => {
+  test('a delay holds the response back, and revert releases it at once', async () => {
     wire.delay(3_600_000);
     const one = await client();
     one.send('a');
@@ -80,7 +80,7 @@ describe('toxics', () => {
     await eventually(() => expect(one.received()).toBe('one:a'));
   });
 
-  test('a delayed answer comes no sooner than that', async () => {
+  test('a delayed response takes at least the given time', async () => {
     wire.delay(120);
     const one = await client();
     const sent = performance.now();
@@ -89,7 +89,7 @@ describe('toxics', () => {
     expect(performance.now() - sent).toBeGreaterThanOrEqual(115);
   });
 
-  test('a black hole accepts, dials nothing and says nothing; healing brings all that was sent', async () => {
+  test('a black hole accepts connections but forwards nothing, and revert delivers the pending data', async () => {
     const before = await client();
     before.send('a');
     await eventually(() => expect(before.received()).toBe('one:a'));
@@ -118,7 +118,7 @@ describe('toxics', () => {
     await Promise.all([one.closed, other.closed]);
   });
 
-  test('a reset ends what is open and what comes', async () => {
+  test('a reset closes open and new connections', async () => {
     const one = await client();
     one.send('a');
     await eventually(() => expect(one.received()).toBe('one:a'));
@@ -134,7 +134,7 @@ describe('toxics', () => {
     await eventually(() => expect(three.received()).toBe('one:c'));
   });
 
-  test('every third new connection is reset, open ones live on', async () => {
+  test('every third new connection is reset, and open ones are kept', async () => {
     const kept = await client();
     wire.reset(3);
     const outcomes: string[] = [];
@@ -149,7 +149,7 @@ describe('toxics', () => {
     await eventually(() => expect(kept.received()).toBe('one:y'));
   });
 
-  test('a throttled wire takes its time, and healing lets the rest through', async () => {
+  test('a throttled wire is slow, and revert lets the remaining data through', async () => {
     wire.throttle(10);
     const one = await client();
     one.send('x'.repeat(10_000));
@@ -159,7 +159,7 @@ describe('toxics', () => {
     await eventually(() => expect(one.received().replaceAll('one:', '')).toHaveLength(10_000));
   });
 
-  test('a refusing wire closes its port and comes back on the same one', async () => {
+  test('a refusing wire closes its port, and reopens it after the revert', async () => {
     const { port } = wire;
     const open = await client();
     await wire.refuse();
@@ -175,7 +175,7 @@ describe('toxics', () => {
     await eventually(() => expect(back.received()).toBe('one:a'));
   });
 
-  test('a wire led elsewhere drops what was open', async () => {
+  test('retargeting a wire closes its open connections', async () => {
     const other = await echoServer('two');
     onTestFinished(() => other.close());
     const open = await client();
@@ -189,6 +189,6 @@ describe('toxics', () => {
   });
 });
 
-test('a wire on a taken port says so', async () => {
+test('a wire fails to start on a port that is in use', async () => {
   await expect(startWire({ name: 'second', to: echo.endpoint, port: wire.port })).rejects.toThrow(/Failed to start wire second: port \d+ /);
 });

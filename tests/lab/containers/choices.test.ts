@@ -12,7 +12,7 @@ import { describeDocker } from './support/when-docker.js';
 const MINUTES = 60_000;
 const seed = scenarioSeed();
 
-/** What the balancer does is what another program has to do too. */
+/** These faults depend on the balancer program, so HAProxy must support them too. */
 const BALANCER_FAULTS = [
   'balancer-keeps-dead-node',
   'balancer-misses-node',
@@ -28,7 +28,7 @@ describeDocker(`a lab behind HAProxy, on MariaDB and Valkey (AISBF_CHECK_SEED=${
   }, 2 * MINUTES);
   afterAll(() => lab?.stop(), MINUTES);
 
-  it('is made of what was chosen', async () => {
+  it('uses the chosen images', async () => {
     const docker = await connectDocker();
     const containers = await docker.listContainers({ filters: { label: [`${LAB_LABEL}=${lab.internals.warden.dir}`] } });
     const images = Object.fromEntries(containers.map(({ Image, Labels }) => [Labels[PART_LABEL], Image]));
@@ -43,12 +43,12 @@ describeDocker(`a lab behind HAProxy, on MariaDB and Valkey (AISBF_CHECK_SEED=${
     expect(await diagnoseLab(lab)).toMatchObject({ verdict: 'pass', findings: [] });
   });
 
-  it.each(drawn(BALANCER_FAULTS, 2, seed))('%s is found, and nobody else is blamed', { timeout: 4 * MINUTES }, async (id) => {
+  it.each(drawn(BALANCER_FAULTS, 2, seed))('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
     const { fault, place: target } = findFault(id, lab.spec);
     await expectDiagnosed(lab, fault.on(lab, target));
   });
 
-  it('says that HAProxy holds no answers back', () => {
+  it('rejects response buffering, which needs nginx', () => {
     expect(() => lab.balancer.bufferResponses(true)).toThrow(/HAProxy.*Please use nginx/);
   });
 });

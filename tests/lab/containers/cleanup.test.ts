@@ -14,12 +14,12 @@ import { describeDocker } from './support/when-docker.js';
 const MINUTES = 60_000;
 const BIN = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
 
-/** A lab's folder names the process that owns it; other test files start and stop labs meanwhile. */
+/** Returns the labs of one process, whose pid is in their folder name. Other test files start and stop labs at the same time. */
 const labsOf = async (docker: Docker, pid: number | undefined): Promise<readonly string[]> =>
   (await labsIn(docker)).filter((folder) => basename(folder).includes(`-${pid}-`));
 
-/** Resolves once the lab says that it stands; rejects with what it said where it ends. */
-function standing(child: ChildProcess): Promise<string> {
+/** Resolves when the lab reports that it is ready. Rejects with its stderr if it exits first. */
+function waitUntilReady(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let all = '';
     child.stderr?.on('data', (chunk: Buffer) => {
@@ -30,7 +30,7 @@ function standing(child: ChildProcess): Promise<string> {
   });
 }
 
-describeDocker('after a lab in containers', () => {
+describeDocker('cleanup of a container lab', () => {
   let docker: Docker;
   let neighbour: Lab;
   beforeAll(async () => {
@@ -39,7 +39,7 @@ describeDocker('after a lab in containers', () => {
   }, 2 * MINUTES);
   afterAll(() => neighbour?.stop(), MINUTES);
 
-  it('nothing is left when it is stopped, and a second stop does nothing', { timeout: 2 * MINUTES }, async () => {
+  it('leaves nothing behind when the lab is stopped, and a second stop does nothing', { timeout: 2 * MINUTES }, async () => {
     const lab = await startLab({ nodes: 1, engine: 'docker', faults: ['node-on-other-database-server'] });
     expect(await labsIn(docker)).toContain(lab.internals.warden.dir);
     await lab.stop();
@@ -48,9 +48,9 @@ describeDocker('after a lab in containers', () => {
     expect(existsSync(lab.internals.warden.dir)).toBe(false);
   });
 
-  it('nothing is left when its process is killed, and the neighbour lives on', { timeout: 3 * MINUTES }, async () => {
+  it('leaves nothing behind when the process is killed, and other labs keep running', { timeout: 3 * MINUTES }, async () => {
     const child = spawn(process.execPath, [BIN, 'lab', '--engine', 'docker', '--nodes', '1'], { stdio: ['ignore', 'ignore', 'pipe'] });
-    await standing(child);
+    await waitUntilReady(child);
     const [folder = ''] = await labsOf(docker, child.pid);
     expect(existsSync(folder)).toBe(true);
     child.kill('SIGKILL');
@@ -62,17 +62,17 @@ describeDocker('after a lab in containers', () => {
   });
 });
 
-describeDocker('a network of a dead owner that the engine does not give up', () => {
-  it('keeps no other lab from starting, and goes when the engine lets it go', { timeout: 2 * MINUTES }, async () => {
+describeDocker('an orphaned network that the engine refuses to remove', () => {
+  it('does not block other labs, and is removed once the engine allows it', { timeout: 2 * MINUTES }, async () => {
     const docker = await connectDocker();
-    const own = makeLabFolder();
-    rmSync(own, { recursive: true });
+    const liveFolder = makeLabFolder();
+    rmSync(liveFolder, { recursive: true });
     // No process has that start time, so the owner is dead.
-    const folder = own.replace(/-[^-]+-([^-]+)$/, '-1-$1');
+    const folder = liveFolder.replace(/-[^-]+-([^-]+)$/, '-1-$1');
     const network = await makeNetwork(docker, folder, 'aisbf-1');
     const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
     const Image = tags.find((tag) => /(^|\/)redis:/.test(tag)) ?? '';
-    // An endpoint that is nobody's container of that lab, as the engine's own leftovers are.
+    // This container does not belong to the lab, like the endpoints that the engine itself leaks.
     const container = await docker.createContainer({ Image, HostConfig: { NetworkMode: network.name, AutoRemove: true } });
     await container.start();
     try {
@@ -90,21 +90,21 @@ describeDocker('a network of a dead owner that the engine does not give up', () 
   });
 });
 
-describeDocker('a lab in containers that does not come to stand', () => {
-  it('says the last lines of the container that was not ready, and leaves nothing', { timeout: 2 * MINUTES }, async () => {
+describeDocker('a container lab that fails to start', () => {
+  it('reports the last log lines of the failed container, and leaves nothing behind', { timeout: 2 * MINUTES }, async () => {
     const docker = await connectDocker();
     const before = await labsOf(docker, process.pid);
     const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-    // A balancer that is asked to be nginx and is a Redis: it ends with words of its own.
-    const wrong = tags.find((tag) => /(^|\/)redis:/.test(tag)) ?? '';
-    await expect(startLab({ nodes: 1, engine: 'docker', containers: { images: { nginx: wrong } } })).rejects.toThrow(
+    // The balancer gets a Redis image instead of nginx, so it exits with an error message.
+    const wrongImage = tags.find((tag) => /(^|\/)redis:/.test(tag)) ?? '';
+    await expect(startLab({ nodes: 1, engine: 'docker', containers: { images: { nginx: wrongImage } } })).rejects.toThrow(
       /Failed to start balancer .*(ended with code|nginx)/s,
     );
     expect(await labsOf(docker, process.pid)).toEqual(before);
   });
 
   it(
-    'names an image that is not to be had',
+    'names an image that cannot be pulled',
     async () => {
       const images = { redis: 'aisbf-check/no-such-image:1' };
       await expect(startLab({ nodes: 1, engine: 'docker', containers: { images } })).rejects.toThrow(

@@ -7,18 +7,18 @@ import { describeDocker } from './support/when-docker.js';
 
 const MINUTES = 60_000;
 
-describeDocker('a node that ends at once when it is started', () => {
+describeDocker('a node that exits immediately after it starts', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 1, engine: 'docker' });
   }, 2 * MINUTES);
   afterAll(() => lab?.stop(), MINUTES);
 
-  it('is known to have ended, by its last words, and is nowhere; each time', { timeout: 2 * MINUTES }, async () => {
+  it('is reported as stopped, keeps its log and does not listen, after every restart', { timeout: 2 * MINUTES }, async () => {
     const [node] = lab.nodes;
     if (node === undefined) throw new Error('Failed to find the node: the lab has none. Please report this.');
     const { extras } = handlesOf(lab).node(node.spec.id).docker;
-    // Node.js itself refuses that before it does anything, mostly before the engine tells the container's address.
+    // Node.js rejects this option at startup, usually before the engine reports the container's address.
     Object.assign(extras, { ends: true, env: { NODE_OPTIONS: '--no-such-option' } });
     for (let turn = 0; turn < 8; turn += 1) {
       await node.restart();

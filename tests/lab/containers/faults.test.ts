@@ -14,14 +14,14 @@ import { describeDocker } from './support/when-docker.js';
 const seed = scenarioSeed();
 const MINUTES = 60_000;
 
-/** Most of a test is waiting for what does not answer: another lab can be asked meanwhile. */
+/** A test mostly waits for timeouts, so a second lab can be probed meanwhile. */
 const LABS = 2;
 
-/** An ordinary run takes so many of the faults; the nightly run takes each. */
+/** An ordinary run tests this many faults. The nightly run tests all of them. */
 const SAMPLE = 2;
 
-/** One place of each fault; the seed says which. */
-function targetsDrawn(): readonly (readonly [string, Fault, string])[] {
+/** Picks one target for each fault, based on the seed. */
+function pickTargets(): readonly (readonly [string, Fault, string])[] {
   const random = seededRandom(seed);
   const spec = labSpec({ nodes: 3 });
   return knownFaults
@@ -33,11 +33,11 @@ function targetsDrawn(): readonly (readonly [string, Fault, string])[] {
     });
 }
 
-const possible = targetsDrawn();
+const possible = pickTargets();
 const cases = drawn(possible, SAMPLE, seed);
 
-/** One of these in an ordinary run: nearly every request waits for what does not answer. */
-const everywhere = drawn(
+/** An ordinary run tests only one of these, because nearly every request waits for a timeout. */
+const clusterWideCases = drawn(
   [
     ['node-cut-from-mysql', 'no-node-reaches-database'],
     ['node-cut-from-redis', 'every-chat-fails'],
@@ -46,7 +46,7 @@ const everywhere = drawn(
   seed,
 );
 
-/** The faults of every engine, and those that only containers give, on labs that stand. */
+/** Tests the engine-independent faults and the container-only faults on a pool of running labs. */
 describeDocker(`faults in containers (${sampleText(cases.length, possible.length, seed)})`, () => {
   let labs: LabPool;
   beforeAll(async () => {
@@ -54,12 +54,12 @@ describeDocker(`faults in containers (${sampleText(cases.length, possible.length
   }, 4 * MINUTES);
   afterAll(() => labs?.stop(), 2 * MINUTES);
 
-  // The time is also that of waiting for a lab.
-  it.concurrent.each(cases)('%s is found, and nobody else is blamed', { timeout: 10 * MINUTES }, (_name, fault, target) =>
+  // The timeout includes the wait for a free lab.
+  it.concurrent.each(cases)('%s is detected without false positives', { timeout: 10 * MINUTES }, (_name, fault, target) =>
     labs.use((lab) => expectDiagnosed(lab, fault.on(lab, target))),
   );
 
-  it.concurrent.each(everywhere)('%s on every node is %s, and nothing else', { timeout: 10 * MINUTES }, (id, finding) =>
+  it.concurrent.each(clusterWideCases)('%s on every node gives only the finding %s', { timeout: 10 * MINUTES }, (id, finding) =>
     labs.use(async (lab) => {
       const { fault } = findFault(id, lab.spec);
       const onEveryNode = lab.spec.nodes.map((node) => fault.on(lab, node.id));

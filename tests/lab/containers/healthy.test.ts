@@ -18,7 +18,7 @@ describeDocker('a healthy lab in containers', () => {
   }, 2 * MINUTES);
   afterAll(() => lab?.stop(), MINUTES);
 
-  it('answers every route of every identity on every node and through the balancer', async () => {
+  it('serves every route for every identity, directly and through the balancer', async () => {
     expect(lab).toMatchObject({ engine: 'docker', expected: [] });
     for (const { identity, model } of modelsOf(lab)) {
       for (const url of [...lab.nodes.map((node) => node.url), lab.balancer.url]) {
@@ -28,7 +28,7 @@ describeDocker('a healthy lab in containers', () => {
     }
   });
 
-  it('sends to every node in turn and names it', async () => {
+  it('balances by round robin and names the node', async () => {
     const served: unknown[] = [];
     for (let turn = 0; turn < 6; turn += 1) served.push((await send(`${lab.balancer.url}/`)).headers['x-aisbf-upstream']);
     const names = lab.nodes.map(({ spec }) => spec.name);
@@ -36,7 +36,7 @@ describeDocker('a healthy lab in containers', () => {
     expect(served.slice(3)).toEqual(served.slice(0, 3));
   });
 
-  it('an edit of the balancer is in force for the next request', async () => {
+  it('applies a balancer change to the next request', async () => {
     for (let turn = 0; turn < 3; turn += 1) {
       lab.balancer.upstreams.put('only-two', (all) => all.filter(({ name }) => name === 'aisbf-2'));
       const one = await Promise.all([1, 2, 3].map(() => send(`${lab.balancer.url}/`)));
@@ -47,7 +47,7 @@ describeDocker('a healthy lab in containers', () => {
     }
   });
 
-  it('passes a stream on as it comes, and in one piece where it is told to hold answers', async () => {
+  it('forwards a stream chunk by chunk, or in one piece with buffering', async () => {
     const stream = () => streamAs(lab, lab.balancer.url, 'ops', 'beta/chat-model');
     const passedOn = await stream();
     expect(passedOn.join('')).toContain('[DONE]');
@@ -59,7 +59,7 @@ describeDocker('a healthy lab in containers', () => {
     expect((await stream())[0]).not.toContain('[DONE]');
   });
 
-  it('has names for its parts, as in the playbook', async () => {
+  it('resolves the host names of its components, as in the playbook', async () => {
     const container = lab.internals.docker?.node('aisbf-1').docker.container();
     const script = `
       const { lookup } = require('node:dns/promises');
@@ -78,7 +78,7 @@ describeDocker('a healthy lab in containers', () => {
     expect(networks.filter((name) => !name.startsWith(basename(lab.internals.warden.dir)))).toEqual([]);
   });
 
-  it('tells nodes apart by the address they come from', () => {
+  it('gives each node its own source address', () => {
     expect(new Set([...lab.nodes, lab.staging].map(({ spec }) => spec.host)).size).toBe(4);
     for (const { spec } of lab.nodes) expect(lab.clusterFile).toContain(`mysqlHost: ${spec.host}`);
   });

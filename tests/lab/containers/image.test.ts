@@ -20,25 +20,25 @@ import { describeDocker } from './support/when-docker.js';
 
 const IMAGE = `aisbf-check-test:${randomUUID()}`;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-/** What docs/ci.md says that it adds to its base, and a little. */
+/** The size that the image adds to its base according to docs/ci.md, plus a margin. */
 const MAX_BYTES = 70e6;
 let folder: string;
 let base: string;
 
-/** A folder as it is mounted, in which any user may write. Its reports can be removed by whoever runs the tests. */
+/** Creates a world-writable folder to mount. The user who runs the tests can remove the reports in it. */
 async function project(name: string, files: Readonly<Record<string, string>>): Promise<string> {
-  const place = join(folder, name);
-  await mkdir(join(place, 'reports'), { recursive: true });
-  for (const one of [place, join(place, 'reports')]) await chmod(one, 0o777);
-  for (const [file, text] of Object.entries(files)) await writeFile(join(place, file), text);
-  return place;
+  const projectFolder = join(folder, name);
+  await mkdir(join(projectFolder, 'reports'), { recursive: true });
+  for (const path of [projectFolder, join(projectFolder, 'reports')]) await chmod(path, 0o777);
+  for (const [file, text] of Object.entries(files)) await writeFile(join(projectFolder, file), text);
+  return projectFolder;
 }
 
-/** As docs/ci.md shows it, on the network of this machine, where the tests have their servers. */
-async function runImage(place: string, env: Readonly<Record<string, string>>, ...words: readonly string[]) {
+/** Runs the image as docs/ci.md shows, but on the host network, where the test servers listen. */
+async function runImage(projectFolder: string, env: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const variables = Object.keys(env).flatMap((name) => ['--env', name]);
-  const options = ['--rm', '--read-only', '--cap-drop', 'ALL', '--network', 'host', '--volume', `${place}:/work`, ...variables];
-  return execa('docker', ['run', ...options, IMAGE, ...words], { env, reject: false });
+  const options = ['--rm', '--read-only', '--cap-drop', 'ALL', '--network', 'host', '--volume', `${projectFolder}:/work`, ...variables];
+  return execa('docker', ['run', ...options, IMAGE, ...args], { env, reject: false });
 }
 
 describeDocker('the image of aisbf-check', () => {
@@ -55,33 +55,33 @@ describeDocker('the image of aisbf-check', () => {
 
   it('is small, and has a shell and the command in it, as GitLab CI needs', async () => {
     const { stdout: sizes } = await execa('docker', ['image', 'inspect', '--format', '{{.Size}}', IMAGE, base]);
-    const [all = Number.NaN, below = Number.NaN] = sizes.split('\n').map(Number);
-    expect(all - below).toBeLessThan(MAX_BYTES);
+    const [imageBytes = Number.NaN, baseBytes = Number.NaN] = sizes.split('\n').map(Number);
+    expect(imageBytes - baseBytes).toBeLessThan(MAX_BYTES);
     const words = ['run', '--rm', '--read-only', '--entrypoint', 'sh', IMAGE, '-c', 'id -u; aisbf-check --version'];
     const { stdout } = await execa('docker', words);
     expect(stdout).toMatch(/^1000\n\d+\.\d+\.\d+$/);
   });
 
-  it('gates a lab with a read-only file system, and leaves record and JUnit in the mounted folder', async () => {
+  it('gates a lab with a read-only file system, and writes the record and JUnit report to the mounted folder', async () => {
     await using lab = await startLab({ nodes: 2, engine: 'native', faults: ['node-down:aisbf-2'] });
-    const place = await project('gate', { 'aisbf-check.yaml': lab.clusterFile });
-    const { exitCode, stdout, stderr } = await runImage(place, lab.env, 'gate', '--record', 'reports/run.ndjson');
+    const projectFolder = await project('gate', { 'aisbf-check.yaml': lab.clusterFile });
+    const { exitCode, stdout, stderr } = await runImage(projectFolder, lab.env, 'gate', '--record', 'reports/run.ndjson');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/\d+ tests, JUnit report/) });
     expect(stdout).toMatch(/^(ERROR|CRITICAL) +aisbf-2/);
-    expect(await readFile(join(place, 'reports/junit.xml'), 'utf8')).toContain('aisbf-2');
-    const judged = await runImage(place, {}, 'judge', 'reports/run.ndjson');
+    expect(await readFile(join(projectFolder, 'reports/junit.xml'), 'utf8')).toContain('aisbf-2');
+    const judged = await runImage(projectFolder, {}, 'judge', 'reports/run.ndjson');
     expect(judged.stdout.split('\n')[0]).toBe(stdout.split('\n')[0]);
   });
 
-  it('has what a nightly run needs', async () => {
+  it('runs nightly', async () => {
     await using node = await startTinyNode();
-    const place = await project('nightly', { 'aisbf-check.yaml': `nodes: ["${node.url}"]\n` });
-    const { exitCode, stderr } = await runImage(place, {}, 'nightly');
+    const projectFolder = await project('nightly', { 'aisbf-check.yaml': `nodes: ["${node.url}"]\n` });
+    const { exitCode, stderr } = await runImage(projectFolder, {}, 'nightly');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: expect.not.stringContaining('Failed') });
-    expect(await readFile(join(place, 'reports/report.html'), 'utf8')).toContain('Last 30 days: 1 run');
+    expect(await readFile(join(projectFolder, 'reports/report.html'), 'utf8')).toContain('Last 30 days: 1 run');
   });
 
-  it('reaches a node with a certificate of a private authority through a proxy', async () => {
+  it('reaches a node with a certificate from a private CA through a proxy', async () => {
     const host = 'node-1.example.test';
     const { cert, key } = certificateFor(host, 0);
     await using node = await startTinyNode();
@@ -95,14 +95,14 @@ describeDocker('the image of aisbf-check', () => {
     const { port } = z.object({ port: z.number() }).parse(tls.address());
     await using proxy = await startForwardProxy({ hosts: { [`${host}:443`]: port } });
     const file = `nodes: ["https://${host}"]\nidentities: [{ id: ops, kind: global, token: "\${TINY_TOKEN}" }]\n`;
-    const place = await project('private', { 'aisbf-check.yaml': file, 'ca.pem': cert });
+    const projectFolder = await project('private', { 'aisbf-check.yaml': file, 'ca.pem': cert });
     const env = { TINY_TOKEN, HTTPS_PROXY: proxy.url, NODE_EXTRA_CA_CERTS: '/work/ca.pem' };
     const words = ['diagnose', '--proxy', 'env', '--check', 'node-health', '--record', 'reports/run.ndjson'];
-    const trusted = await runImage(place, env, ...words);
+    const trusted = await runImage(projectFolder, env, ...words);
     expect({ ...trusted, stdout: trusted.stdout.split('\n')[0] }).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^PASS/) });
     expect(proxy.asked).toContain(`CONNECT ${host}:443`);
     const { NODE_EXTRA_CA_CERTS: _, ...without } = env;
-    expect(await runImage(place, without, ...words)).toMatchObject({
+    expect(await runImage(projectFolder, without, ...words)).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining('got a response (tls)'),
     });

@@ -11,9 +11,9 @@ import { type RootlessDocker, rootlessLack, startRootlessDocker } from './suppor
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const BIN = join(root, 'packages/aisbf-check/bin/aisbf-check.js');
-const lack = await rootlessLack();
+const skipReason = await rootlessLack();
 
-describe.skipIf(lack !== undefined)(`with a rootless engine${lack === undefined ? '' : ` (${lack})`}`, () => {
+describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason === undefined ? '' : ` (${skipReason})`}`, () => {
   let engine: RootlessDocker;
   beforeAll(async () => {
     engine = await startRootlessDocker();
@@ -34,7 +34,7 @@ describe.skipIf(lack !== undefined)(`with a rootless engine${lack === undefined 
     const { stdout: image } = await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'lab'], {
       env: { DOCKER_HOST: engine.host },
     });
-    // The file mounts the project that it is in.
+    // The compose file mounts the project that contains it.
     const folder = await mkdtemp(join(root, 'reports', 'rootless-'));
     await chmod(folder, 0o755);
     const options: Options = { cwd: folder, env: { DOCKER_HOST: engine.host, AISBF_CHECK_IMAGE_LAB: image } };

@@ -17,10 +17,13 @@ import { REAL_TIMEOUT_MS } from './released.js';
 const seed = scenarioSeed();
 const random = seededRandom(seed);
 const spec = labSpec({ nodes: 3 });
-/** `AISBF_CHECK_HEALTHY=20`. */
+/** The number of runs on the healthy cluster. Set `AISBF_CHECK_HEALTHY=20` for more. */
 const healthyRuns = Number(process.env['AISBF_CHECK_HEALTHY'] ?? 2);
 
-/** Each fault that released nodes can be brought to show, once, at a place drawn by the seed; `AISBF_CHECK_PLACES=usual`: the usual one. */
+/**
+ * Lists each fault that released nodes support, at a target picked by the seed, or at its default target with
+ * `AISBF_CHECK_PLACES=usual`.
+ */
 const possible = allFaults
   .filter((fault) => fault.released)
   .map((fault) => {
@@ -28,7 +31,7 @@ const possible = allFaults
     const drawn = targets[Math.floor(random() * targets.length)];
     return { fault, place: (process.env['AISBF_CHECK_PLACES'] === 'usual' ? fault.defaultTarget(spec) : drawn) ?? '' };
   });
-/** An ordinary run takes so many of them, and none that is waited for; the nightly run takes each. */
+/** An ordinary run tests this many faults and skips those that involve waiting. The nightly run tests all of them. */
 const SAMPLE = 2;
 const cases = drawn(
   possible.filter(({ fault }) => isWhole() || !fault.waits),
@@ -36,7 +39,7 @@ const cases = drawn(
   seed,
 );
 
-const inWords = ({ findings, exitCode }: Document): unknown => ({
+const summarize = ({ findings, exitCode }: Document): unknown => ({
   findings: findings.map(({ symptom, layer, culprits, fix }) => ({ symptom, layer, culprits: new Set(culprits), fix })),
   exitCode,
 });
@@ -52,18 +55,18 @@ describe(`faults on released nodes (${sampleText(cases.length, possible.length, 
   }, REAL_TIMEOUT_MS);
 
   it(
-    `nothing is found where nothing is wrong, ${healthyRuns} times in a row, and nothing is harmed or left by it`,
+    `a healthy cluster gives no finding ${healthyRuns} times in a row, and the runs leave no damage or leftovers`,
     async () => {
       const { schema } = lab.spec.environments.production;
       const tokens = () => lab.mysql.root(`SELECT token, scope, is_active FROM ${schema}.user_api_tokens ORDER BY id`);
       const before = { tokens: await tokens(), kept: await keptBy(lab) };
       const commands = await watchRedis(lab.redis.endpoint, async () => {
         for (let run = 0; run < healthyRuns; run += 1) {
-          expect(inWords(await diagnoseLab(lab))).toEqual({ findings: [], exitCode: 0 });
+          expect(summarize(await diagnoseLab(lab))).toEqual({ findings: [], exitCode: 0 });
         }
       });
       expect(commands.length).toBeGreaterThan(0);
-      // Released nodes delete a provider's cooldown with every answer of it.
+      // Released nodes delete a provider's cooldown key after each response from it.
       const writes = commands.filter(({ command }) => !['GET', 'EXISTS', 'TTL', 'SCAN', 'MGET', 'DEL'].includes(command));
       expect(writes.filter(({ key }) => key.includes('provider_disabled'))).toEqual([]);
       expect(await tokens()).toEqual(before.tokens);
@@ -73,14 +76,14 @@ describe(`faults on released nodes (${sampleText(cases.length, possible.length, 
   );
 
   it(
-    'HAProxy that asks for /health without a token ejects every node, and that is found',
+    'detects that HAProxy ejects every node when its /health check has no token',
     async () => {
       await using haproxy = await startHaproxy(lab);
       lab.internals.cluster.put('haproxy', (document) => ({ ...document, entry: { url: haproxy.url } }));
       try {
         const document = await diagnoseLab(lab);
         const culprits = new Set([{ factor: 'entry', level: 'balancer' }]);
-        expect(inWords(document)).toMatchObject({ findings: [{ layer: 'balancer', culprits, fix: 'infrastructure' }], exitCode: 1 });
+        expect(summarize(document)).toMatchObject({ findings: [{ layer: 'balancer', culprits, fix: 'infrastructure' }], exitCode: 1 });
         expect(document.findings[0]?.firstCheck).toContain('/health');
       } finally {
         lab.internals.cluster.drop('haproxy');
@@ -90,7 +93,7 @@ describe(`faults on released nodes (${sampleText(cases.length, possible.length, 
   );
 
   it.each(cases.map(({ fault, place: target }) => [`${fault.id}:${target}`, fault, target] as const))(
-    '%s comes, is found, and goes',
+    '%s is injected, detected and reverted',
     (_name, fault, target) => expectDiagnosed(lab, fault.on(lab, target)),
     REAL_TIMEOUT_MS,
   );

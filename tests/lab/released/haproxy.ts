@@ -26,7 +26,10 @@ backend aisbf
 ${servers.map((server) => `  ${server}`).join('\n')}
 `;
 
-/** HAProxy itself in front of a lab's nodes, asking for their health as many people have it; resolves once it has looked at all of them. */
+/**
+ * Starts a real HAProxy in front of the lab's nodes, with a common health check that sends no token. Resolves once it has checked every
+ * node.
+ */
 export async function startHaproxy(lab: Lab): Promise<Haproxy> {
   const program = findBinary('haproxy');
   if (program === undefined) throw new Error('Failed to find haproxy. Please run npm run images, or: apt-get install haproxy');
@@ -43,7 +46,7 @@ export async function startHaproxy(lab: Lab): Promise<Haproxy> {
     args: ['-db', '-f', file],
     env: process.env,
     warden: lab.internals.warden,
-    // As long as it has not looked at them all it passes requests on.
+    // HAProxy forwards requests until it has checked and ejected every node.
     ready: async () => (await send(`${url}/`, { timeoutMs: 2000 })).status === 503,
     readyTimeoutMs: 30_000,
   });

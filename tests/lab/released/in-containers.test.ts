@@ -7,7 +7,7 @@ import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
-/** A suite of its own, for it needs a Docker engine as well. */
+/** This is a separate suite because it also needs a Docker engine. */
 describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_MS }, () => {
   oneAtATime();
   let lab: Lab;
@@ -16,20 +16,20 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  it('nothing is found where nothing is wrong', async () => {
+  it('a healthy cluster gives no finding', async () => {
     const { findings, exitCode } = await diagnoseLab(lab);
     expect(findings.map(({ title }) => title)).toEqual([]);
     expect(exitCode).toBe(0);
   });
 
-  it('they use the MySQL of the lab and log below their own HOME', () => {
+  it('the nodes use the MySQL of the lab and log below their own HOME', () => {
     for (const { home } of [...lab.nodes, lab.staging]) {
       expect(existsSync(join(home, '.aisbf', 'aisbf.db'))).toBe(false);
       expect(existsSync(join(home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
     }
   });
 
-  it('a killed one is found', async () => {
+  it('a killed node is detected', async () => {
     const [, second] = lab.nodes;
     await second?.kill();
     const { findings } = await diagnoseLab(lab);

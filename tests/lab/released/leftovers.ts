@@ -1,15 +1,15 @@
 import type { Lab } from '../../../packages/lab/src/lab.js';
 
-/** Everything a cluster keeps: rows by table of both environments, and keys of Redis. */
+/** The stored state of a cluster: the row count of each table in both environments, and the Redis keys. */
 export interface Kept {
   readonly rows: ReadonlyMap<string, number>;
   readonly keys: ReadonlySet<string>;
 }
 
-/** What any completion leaves on a released node: usage and event rows. */
-const ROWS: readonly string[] = ['token_usage', 'user_token_usage', 'dashboard_events', 'context_dimensions'];
-/** Response-cache entries, the adaptive limits and the manual state of a provider. */
-const KEYS: readonly RegExp[] = [/:response:endpoint:/, /aisbf:adaptive_rate_limiter:/, /aisbf:provider_manual_disabled:/];
+/** Every completion on a released node adds usage and event rows to these tables. */
+const GROWING_TABLES: readonly string[] = ['token_usage', 'user_token_usage', 'dashboard_events', 'context_dimensions'];
+/** Nodes write these keys themselves: response cache entries, adaptive rate limits and the manual state of a provider. */
+const EXPECTED_KEYS: readonly RegExp[] = [/:response:endpoint:/, /aisbf:adaptive_rate_limiter:/, /aisbf:provider_manual_disabled:/];
 
 export async function keptBy(lab: Lab): Promise<Kept> {
   const rows = new Map<string, number>();
@@ -24,12 +24,12 @@ export async function keptBy(lab: Lab): Promise<Kept> {
   return { rows, keys: new Set(Array.isArray(keys) ? keys.map(String) : []) };
 }
 
-/** What is there besides, and what is gone: nothing, where a run was harmless. */
+/** Lists unexpected changes in row counts and unexpected new keys. The list is empty after a harmless run. */
 export function leftBehind(before: Kept, after: Kept): readonly string[] {
   const rows = [...after.rows]
     .map(([table, count]) => ({ table, more: count - (before.rows.get(table) ?? 0) }))
-    .filter(({ table, more }) => more !== 0 && !(more > 0 && ROWS.includes(table.split('.')[1] ?? '')))
+    .filter(({ table, more }) => more !== 0 && !(more > 0 && GROWING_TABLES.includes(table.split('.')[1] ?? '')))
     .map(({ table, more }) => `${table}: ${more > 0 ? '+' : ''}${more} rows`);
-  const keys = [...after.keys].filter((key) => !before.keys.has(key) && !KEYS.some((allowed) => allowed.test(key)));
+  const keys = [...after.keys].filter((key) => !before.keys.has(key) && !EXPECTED_KEYS.some((allowed) => allowed.test(key)));
   return [...rows, ...keys];
 }

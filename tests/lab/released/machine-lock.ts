@@ -3,14 +3,14 @@ import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll } from 'vitest';
 
-/** A name in the kernel, gone with the process that holds it; Linux only, elsewhere nobody waits. */
-const NAME = '\0aisbf-check-released-nodes';
-const MAX_MS = 45 * 60_000;
+/** The lock is an abstract socket, which the kernel frees when its process exits. On systems other than Linux there is no locking. */
+const LOCK_SOCKET = '\0aisbf-check-released-nodes';
+const MAX_WAIT_MS = 45 * 60_000;
 
-async function taken(): Promise<(() => void) | undefined> {
+async function tryLock(): Promise<(() => void) | undefined> {
   const server = createServer();
   try {
-    server.listen(NAME);
+    server.listen(LOCK_SOCKET);
     await once(server, 'listening');
     server.unref();
     return () => server.close();
@@ -20,11 +20,11 @@ async function taken(): Promise<(() => void) | undefined> {
   }
 }
 
-/** Labs of released nodes one after the other on one machine: two at once on two cores are slower than one after the other. */
+/** Makes the suite hold a machine-wide lock, because on 2 cores labs of released nodes are slower in parallel than in sequence. */
 export function oneAtATime(): void {
   let release: (() => void) | undefined;
   beforeAll(async () => {
-    for (release = await taken(); release === undefined; release = await taken()) await sleep(500);
-  }, MAX_MS);
+    for (release = await tryLock(); release === undefined; release = await tryLock()) await sleep(500);
+  }, MAX_WAIT_MS);
   afterAll(() => release?.());
 }

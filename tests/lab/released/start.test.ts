@@ -10,7 +10,7 @@ import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
-describe('what released nodes cannot do is said before anything is started', () => {
+describe('options that released nodes do not support are rejected before anything starts', () => {
   it.each([
     [{ contract: 'playbook' }, /no released AISBF keeps the contract playbook.*--node-kind fake/],
     [{ faults: ['node-errors'] }, /node-errors.*--node-kind fake/],
@@ -20,7 +20,7 @@ describe('what released nodes cannot do is said before anything is started', () 
   });
 });
 
-it('everything that released AISBF needs is pinned', async () => {
+it('every dependency of released AISBF is pinned', async () => {
   const lines = (await readFile(requirementsFile(), 'utf8')).split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   expect(lines.filter((line) => !/^[\w.-]+==[\w.]+( ;.*)?$/.test(line))).toEqual([]);
 });
@@ -35,14 +35,14 @@ describe('a lab of one released node', { timeout: REAL_TIMEOUT_MS }, () => {
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  it('logs below the HOME of each node, whoever starts it', () => {
+  it('logs below the HOME of each node, whichever user starts it', () => {
     for (const node of [...lab.nodes, lab.staging]) {
       expect(existsSync(join(node.home, '.local', 'var', 'log', 'aisbf', 'aisbf.log'))).toBe(true);
     }
     expect(existsSync(shared)).toBe(before);
   });
 
-  it('works with the tables that the release itself made', async () => {
+  it('uses the tables that the release itself created', async () => {
     for (const { schema } of Object.values(lab.spec.environments)) {
       const rows = await lab.mysql.root('SELECT COUNT(*) AS n FROM information_schema.tables WHERE table_schema = ?', [schema]);
       expect(Number(rows[0]?.['n'])).toBe(54);
@@ -54,7 +54,7 @@ describe('a lab of one released node', { timeout: REAL_TIMEOUT_MS }, () => {
 describe.each(releasesWith('mysql-unusable'))('%s as shipped', (release) => {
   oneAtATime();
   it(
-    'cannot open MySQL: every node serves from a file of its own, and that is found',
+    'cannot open MySQL, so every node uses its own SQLite file, which is detected',
     async () => {
       await using lab = await startLab({ nodes: 2, engine: 'native', nodeKind: 'real', release });
       for (const node of lab.nodes) expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);

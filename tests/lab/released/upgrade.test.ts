@@ -10,7 +10,7 @@ import { REAL_TIMEOUT_MS } from './released.js';
 const NEW = DEFAULT_RELEASE;
 const OLD = releaseBefore(NEW);
 
-const inWords = ({ findings, exitCode }: Document): unknown => ({
+const summarize = ({ findings, exitCode }: Document): unknown => ({
   findings: findings.map(({ id, layer, culprits, fix }) => ({ id, layer, culprits, fix })),
   exitCode,
 });
@@ -20,37 +20,37 @@ const skew = (node: string): unknown => ({
   exitCode: 1,
 });
 
-/** Nodes of released AISBF replaced one by one: skew is told while it lasts, of the node that is alone with its release, and nothing after. */
+/** Upgrades released nodes one by one. Version skew is reported for the node in the minority, and only until the upgrade ends. */
 describe(`a rolling upgrade from ${OLD} to ${NEW}`, { timeout: REAL_TIMEOUT_MS }, () => {
   oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 3, engine: 'native', nodeKind: 'real', release: OLD });
-    // While nodes are replaced no one release is right, so none is declared: they are held against each other.
+    // No single release is correct during the upgrade, so none is declared and the nodes are compared with each other.
     lab.internals.cluster.put('upgrade', ({ release: _release, ...document }) => document);
   }, REAL_TIMEOUT_MS);
   afterAll(() => lab?.stop(), REAL_TIMEOUT_MS);
 
-  const replaced = async (id: string): Promise<Document> => {
+  const upgradeAndDiagnose = async (id: string): Promise<Document> => {
     const node = lab.node(id);
     node.setup.put('upgrade', (setup) => ({ ...setup, release: NEW }));
     await node.restart();
     return diagnoseLab(lab);
   };
 
-  it('before it: nothing is found', async () => {
-    expect(inWords(await diagnoseLab(lab))).toEqual({ findings: [], exitCode: 0 });
+  it('gives no finding before the upgrade', async () => {
+    expect(summarize(await diagnoseLab(lab))).toEqual({ findings: [], exitCode: 0 });
   });
 
-  it('the first node is replaced: it runs another version than the others', async () => {
-    expect(inWords(await replaced('aisbf-1'))).toEqual(skew('aisbf-1'));
+  it('reports the first upgraded node for its different version', async () => {
+    expect(summarize(await upgradeAndDiagnose('aisbf-1'))).toEqual(skew('aisbf-1'));
   });
 
-  it('the second is replaced: the last one runs an older version than the others', async () => {
-    expect(inWords(await replaced('aisbf-2'))).toEqual(skew('aisbf-3'));
+  it('reports the last node for its older version after the second is upgraded', async () => {
+    expect(summarize(await upgradeAndDiagnose('aisbf-2'))).toEqual(skew('aisbf-3'));
   });
 
-  it('the last is replaced: nothing is found', async () => {
-    expect(inWords(await replaced('aisbf-3'))).toEqual({ findings: [], exitCode: 0 });
+  it('gives no finding after the last node is upgraded', async () => {
+    expect(summarize(await upgradeAndDiagnose('aisbf-3'))).toEqual({ findings: [], exitCode: 0 });
   });
 });

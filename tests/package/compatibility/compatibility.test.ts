@@ -13,7 +13,7 @@ import { commandsOf } from './surface/commands.js';
 import { exitCodesOf } from './surface/exit-codes.js';
 import { idsOf } from './surface/ids.js';
 
-/** @returns what workflows of others give to an action or take from it, and cannot today */
+/** Lists the changes to inputs, secrets and outputs that would break the workflows of users. */
 function compareActions(released: Readonly<Record<string, Action>>, today: Readonly<Record<string, Action>>): readonly string[] {
   return Object.entries(released).flatMap(([path, action]) => {
     const now = today[path];
@@ -36,14 +36,14 @@ const commands = Object.assign({}, ...Object.values(programs).map((program) => c
 const exitCodes = exitCodesOf(programOf(root));
 const ids = Object.values(idsOf(root)).flat();
 
-/** Files that users write; the other schemas are of documents that they read. */
+/** The schemas of files that users write. The other schemas describe documents that users read. */
 const WRITTEN = ['cluster.schema.json', 'fleet.schema.json', 'specs.schema.json'];
 
 const read = (...path: readonly string[]) => readFileSync(join(released, ...path), 'utf8');
 const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'surface')));
 
-/** Without differences that are meant: `meant.yaml` has them by their reason, for all entries of a package at once. */
-function withoutMeant(commit: string, found: readonly string[]): readonly string[] {
+/** Removes the intended differences. `meant.yaml` groups them by reason, and each applies to all entry points of a package. */
+function withoutIntended(commit: string, found: readonly string[]): readonly string[] {
   const meant: Readonly<Record<string, readonly string[]>> = existsSync(join(released, commit, 'meant.yaml'))
     ? parse(read(commit, 'meant.yaml'))
     : {};
@@ -51,33 +51,33 @@ function withoutMeant(commit: string, found: readonly string[]): readonly string
   return found.filter((difference) => !known.includes(difference.replace(/^[\w/-]+: /, '')));
 }
 
-describe.each(commits)('what %s offered', (commit) => {
+describe.each(commits)('the public interface of %s', (commit) => {
   const surface = (name: string): string => join(released, commit, 'surface', name);
 
-  test('exports take and give at least what they did', () => {
+  test('exported types stay compatible', () => {
     const types = Object.fromEntries(
       readdirSync(surface('types')).map((name) => [name.replace(/\.d\.ts$/, ''), join(surface('types'), name)]),
     );
-    expect(withoutMeant(commit, comparePackages(types, packages, root))).toEqual([]);
+    expect(withoutIntended(commit, comparePackages(types, packages, root))).toEqual([]);
   });
 
   test('commands accept every option and value', () => {
-    expect(withoutMeant(commit, compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs))).toEqual([]);
+    expect(withoutIntended(commit, compareCommands(parse(read(commit, 'surface', 'commands.yaml')), commands, programs))).toEqual([]);
   });
 
-  test.each(readdirSync(surface('schemas')))('%s allows what it did', (name) => {
+  test.each(readdirSync(surface('schemas')))('%s stays compatible', (name) => {
     const file = packages.map(({ folder }) => join(folder, 'schema', name)).find(existsSync);
-    const way: Way = WRITTEN.includes(name) ? 'written' : 'read';
+    const direction: Way = WRITTEN.includes(name) ? 'written' : 'read';
     const today = file === undefined ? undefined : JSON.parse(readFileSync(file, 'utf8'));
     expect(
-      withoutMeant(
+      withoutIntended(
         commit,
-        compareSchemas(JSON.parse(read(commit, 'surface', 'schemas', name)), today, way).map((text) => `${name} ${text}`),
+        compareSchemas(JSON.parse(read(commit, 'surface', 'schemas', name)), today, direction).map((text) => `${name} ${text}`),
       ),
     ).toEqual([]);
   });
 
-  test('ids are those of today, or lead there', () => {
+  test('every id still exists or resolves to a current id', () => {
     const before: Readonly<Record<string, readonly string[]>> = parse(read(commit, 'surface', 'ids.yaml'));
     const renamed = Object.values(before)
       .flat()
@@ -88,11 +88,11 @@ describe.each(commits)('what %s offered', (commit) => {
     for (const page of pages) expect(ids).toContain(page);
   });
 
-  test('commands end with the same exit codes', () => {
+  test('commands keep their exit codes', () => {
     expect(exitCodes).toMatchObject(parse(read(commit, 'surface', 'exit-codes.yaml')));
   });
 
-  test('actions and workflows take the same inputs', () => {
-    expect(withoutMeant(commit, compareActions(parse(read(commit, 'surface', 'actions.yaml')), actionsOf(root)))).toEqual([]);
+  test('actions and workflows accept the same inputs', () => {
+    expect(withoutIntended(commit, compareActions(parse(read(commit, 'surface', 'actions.yaml')), actionsOf(root)))).toEqual([]);
   });
 });

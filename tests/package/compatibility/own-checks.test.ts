@@ -9,9 +9,9 @@ import { assess } from '../../../packages/aisbf-check/src/run/assess.js';
 import { runChecks } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 
-/** Checks that users may have written for 2a6bb79, and the results that it gave on a healthy lab. */
-const THEN = join(import.meta.dirname, '../../../fixtures/released/2a6bb79/own-checks');
-const OWN = [
+/** Holds custom checks as users may have written them for 2a6bb79, and their results on a healthy lab at that commit. */
+const RELEASED_FOLDER = join(import.meta.dirname, '../../../fixtures/released/2a6bb79/own-checks');
+const CUSTOM_CHECK_IDS = [
   'chats-complete',
   'changes-its-mind',
   'listings',
@@ -26,16 +26,16 @@ const OWN = [
 const resultsIn = (view: RunView): Readonly<Record<string, string>> =>
   Object.fromEntries(
     view.cells
-      .filter(({ cell }) => OWN.includes(cell.check) || cell.check.startsWith('throws-'))
+      .filter(({ cell }) => CUSTOM_CHECK_IDS.includes(cell.check) || cell.check.startsWith('throws-'))
       .map(({ id, verdict }) => [id, `${verdict.status} ${verdict.code}`]),
   );
 
-test('checks of 2a6bb79 give the results of then, and their record gives them again', async () => {
-  const expected: unknown = JSON.parse(await readFile(join(THEN, 'results.json'), 'utf8'));
+test('custom checks written for 2a6bb79 give the same results, live and from their record', async () => {
+  const expected: unknown = JSON.parse(await readFile(join(RELEASED_FOLDER, 'results.json'), 'utf8'));
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-then-'));
   await using lab = await startLab({ nodes: 3, engine: 'native' });
   try {
-    await cp(join(THEN, 'checks'), join(folder, 'checks'), { recursive: true });
+    await cp(join(RELEASED_FOLDER, 'checks'), join(folder, 'checks'), { recursive: true });
     const cluster = join(folder, 'aisbf-check.yaml');
     await writeFile(cluster, lab.clusterFile);
     const record = join(folder, 'run.ndjson');

@@ -11,7 +11,7 @@ const released = join(root, 'fixtures', 'released');
 const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'program')));
 const packages = packagesOf(root);
 
-/** Names of values that an entry exported, by the entry's name: its declarations list the exports of each in a namespace. */
+/** Returns the names of the exported values of each entry point. The declarations have one namespace per entry point. */
 function valuesIn(declarations: string): ReadonlyMap<string, readonly string[]> {
   const values = new Set([...declarations.matchAll(/^declare (?:const|function|class|let) (\w+)/gm)].map(([, name]) => name));
   const entries = [...declarations.matchAll(/^declare namespace (\w+) \{\s*export \{([^}]*)\}/gm)];
@@ -36,12 +36,12 @@ const entriesOf = (commit: string) =>
 describe.each(commits)('programs written for %s', (commit) => {
   test('compile and run', () => {
     const run = (...words: readonly string[]): string => execFileSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
-    // Below the repository, where the packages are found by their names.
+    // The output goes inside the repository, where the packages resolve by name.
     mkdirSync(join(root, 'reports'), { recursive: true });
     const folder = mkdtempSync(join(root, 'reports', 'program-'));
     try {
       run(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(released, commit, 'program'), '--outDir', folder);
-      // It judges one node, and its own record again.
+      // The program checks one node, then re-evaluates its own record.
       expect(run(join(folder, 'program', 'program.js'))).toMatch(/no-server-banner\/n1\/-\/-\/-\/-.* (\w+) \1 \d+\n$/);
     } finally {
       rmSync(folder, { recursive: true });
@@ -50,7 +50,7 @@ describe.each(commits)('programs written for %s', (commit) => {
 
   test.each(entriesOf(commit))('find every value of %s, entry %s', (name, entry, names) => {
     const code = packages.find((one) => one.name === name)?.entries.find((one) => one.name === entry)?.code ?? '';
-    // By Node itself: Vitest would transform each bundle first.
+    // Node loads the bundle directly, because Vitest would transform it first.
     const today: object = createRequire(import.meta.url)(code);
     expect(names.length).toBeGreaterThan(0);
     expect(names.filter((value) => !(value in today))).toEqual([]);

@@ -9,14 +9,14 @@ const root = join(import.meta.dirname, '../../..');
 
 /** An import of one of our packages that users copy, or that a command writes for them. */
 interface DocumentedImport {
-  /** What stands between the braces. */
+  /** The text between the braces. */
   readonly names: string;
   readonly specifier: string;
 }
 
 const IMPORT = /import (?:type )?\{([\w\s,]+)\} from ['"]((?:aisbf-check|fake-aisbf)[\w/-]*)['"]/g;
 const INSTALLED_PATH = /node_modules\/(?:aisbf-check|fake-aisbf)[\w/.-]*\w/g;
-/** A source's own imports stand at its top. Any import after them is in the text of a file that it generates. */
+/** Matches the imports at the top of a source file. Any later import is in the text of a file that the source generates. */
 const OWN_IMPORTS = /^(?:\s*(?:import [^;]*;|\/\/.*|\/\*[\s\S]*?\*\/))*/;
 
 const trackedTexts = (...patterns: readonly string[]): readonly string[] =>
@@ -31,7 +31,7 @@ export const documentedImports: readonly DocumentedImport[] = [...pages, ...gene
   [...text.matchAll(IMPORT)].map(([, names = '', specifier = '']) => ({ names, specifier })),
 );
 
-/** Links the packages that the user brings, to save their installation. */
+/** Links packages that users install themselves, which is faster than installing them. */
 async function linkMissing(project: string, packages: readonly string[]): Promise<void> {
   for (const name of packages) {
     const link = join(project, 'node_modules', name);

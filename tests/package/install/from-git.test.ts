@@ -10,7 +10,7 @@ import { install } from '../../support/tarballs.js';
 import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-/** What git ignores, and what is large. */
+/** The copy omits these folders, which are large or ignored by git. */
 const NOT_COPIED = ['.git', 'node_modules', 'dist', 'reports'];
 const manifest = z.object({ exports: z.record(z.string(), z.unknown()) });
 
@@ -20,7 +20,7 @@ let project: string;
 const run = (command: string, ...words: readonly string[]) => execa(command, words, { cwd: project, env: { TINY_TOKEN }, reject: false });
 const aisbfCheck = (...words: readonly string[]) => run('npx', '--no-install', 'aisbf-check', ...words);
 
-/** A repository of what is here now, committed or not. */
+/** Creates a git repository from the working tree, including uncommitted changes. */
 async function repositoryIn(path: string): Promise<void> {
   await cp(root, path, { recursive: true, filter: (file) => !NOT_COPIED.includes(basename(file)) });
   const git = (...words: readonly string[]) =>
@@ -35,20 +35,20 @@ beforeAll(async () => {
   project = join(folder, 'empty');
   await mkdir(project);
   await repositoryIn(join(folder, 'clone'));
-  // npm clones it, installs what a build needs, builds and packs. Scripts are what builds it.
+  // npm clones the repository, installs the build dependencies, builds and packs. The build needs lifecycle scripts.
   await install(project, `git+${pathToFileURL(join(folder, 'clone')).href}`, 'vitest@4', '--ignore-scripts=false');
 }, 1_800_000);
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('a git URL gives an empty folder the program', async () => {
+test('installing from a git URL provides the program', async () => {
   const core: unknown = JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8'));
   const { stdout, exitCode } = await aisbfCheck('--version');
   expect(core).toMatchObject({ version: stdout });
   expect(exitCode).toBe(0);
 });
 
-test('every entry point is there for import', async () => {
+test('every entry point can be imported', async () => {
   const { exports } = manifest.parse(JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8')));
   const entries = Object.keys(exports).map((entry) => `aisbf-check${entry.slice(1)}`);
   const modules = entries.filter((entry) => !entry.endsWith('.json') && !/\/(vitest|msw)$/.test(entry));
@@ -76,7 +76,7 @@ test('nightly keeps its history', async () => {
   expect((await aisbfCheck('history')).exitCode).toBe(0);
 });
 
-test('a lab finds its fault', async () => {
+test('a fault injected into a lab is detected', async () => {
   const lab = ['lab', '--engine', 'native', '--nodes', '2', '--fault', 'node-on-sqlite:aisbf-2'];
   const { stdout, exitCode } = await aisbfCheck(...lab, '--', 'npx', '--no-install', 'aisbf-check', 'diagnose');
   expect(stdout).toContain('aisbf-2 does not use the shared database');

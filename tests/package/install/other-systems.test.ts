@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const scripts = join(import.meta.dirname, '../../../scripts');
 
-/** Runs JavaScript beside the scripts, with no program on the PATH. */
+/** Evaluates JavaScript in the scripts folder, with an empty PATH. */
 const evaluate = (code: string, env: Readonly<Record<string, string>> = {}) =>
   execa(process.execPath, ['--input-type=module', '--eval', code], { cwd: scripts, env: { PATH: '', ...env }, reject: false });
 
@@ -16,14 +16,14 @@ test('no script starts npm or npx by name, which fails on Windows', () => {
   expect(byName).toEqual([]);
 });
 
-test('in a script of package.json, npm is started without a program of that name', async () => {
+test('inside an npm script, npm starts without being on the PATH', async () => {
   const { stdout: variables } = await execa('npm', ['run', 'env']);
   const npm = /^npm_execpath=(.*)$/m.exec(variables)?.[1] ?? '';
   const code = "import { spawnNpm } from './npm.mjs'; spawnNpm(['--version'], { stdio: 'inherit' });";
   expect((await evaluate(code, { npm_execpath: npm })).stdout).toMatch(/^\d+\.\d+\.\d+$/);
 });
 
-test('outside of one, Windows starts npm through its shell, with quoted arguments', async () => {
+test('outside an npm script, Windows starts npm through its shell, with quoted arguments', async () => {
   const code = `import { npmCommand } from './npm.mjs';
     console.log(JSON.stringify(npmCommand(['pack', 'C:/My Files'], { platform: 'win32', env: {} })));`;
   expect(JSON.parse((await evaluate(code)).stdout)).toEqual({ program: 'npm "pack" "C:/My Files"', args: [], shell: true });

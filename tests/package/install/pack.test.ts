@@ -12,7 +12,7 @@ import { resultsIn } from '../../integrations/reports/allure-results.js';
 import { install, npmEnv, packInto, VITEST } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-/** The limits of what who diagnoses has to install. */
+/** The size limits for an install of the core package. */
 const MAX_PACKAGES = 60;
 const MAX_BYTES = 40 * 2 ** 20;
 
@@ -31,7 +31,7 @@ let node: TinyNode;
 let files: readonly string[];
 let tarballs: Awaited<ReturnType<typeof packInto>>;
 
-/** Class and name of every test case of a JUnit report. */
+/** Returns the class name and name of every test case in a JUnit report. */
 const testCasesIn = (xml: string): readonly string[] =>
   [...xml.matchAll(/<testcase\b[^>]*>/g)].map(([tag]) => `${/ classname="([^"]*)"/.exec(tag)?.[1]} ${/ name="([^"]*)"/.exec(tag)?.[1]}`);
 
@@ -53,7 +53,7 @@ afterAll(async () => {
   await rm(project, { recursive: true, force: true });
 });
 
-test('holds what it needs and nothing of its making', () => {
+test('the tarball contains the runtime files and no sources, tests or fixtures', () => {
   for (const needed of [
     'dist/cli/main.js',
     'dist/vitest/runner-entry.js',
@@ -77,7 +77,7 @@ test.each(['aisbf-check', 'aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf'
   },
 );
 
-test('is a small install for who diagnoses', async () => {
+test('the core package stays within its size limits', async () => {
   const modules = join(project, 'node_modules');
   const { packages } = lockfile.parse(JSON.parse(await readFile(join(modules, '.package-lock.json'), 'utf8')));
   expect(Object.keys(packages).length).toBeLessThanOrEqual(MAX_PACKAGES);
@@ -98,7 +98,7 @@ test.each([
   expect(node.requests).toEqual([]);
 });
 
-test('writes every report with nothing installed beside it', async () => {
+test('writes every report format without additional packages', async () => {
   const record = join(root, 'fixtures/records/0.99.87-healthy.ndjson');
   const reports = reportFormats.map((format) => `${format}=written/${format}`).join(',');
   const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'judge', record, '--report', reports);
@@ -116,21 +116,21 @@ test('gates without Vitest, and writes JUnit and Allure results', async () => {
   expect(resultsIn(join(project, 'allure')).get('node-health/n1/-/-/-/-')).toMatchObject({ status: 'passed' });
 }, 120_000);
 
-test('the rest is installed beside it, and the lab needs no fake-aisbf from a registry', async () => {
-  // This comes first, so that npm never gets to ask a registry for that name.
+test('the lab installs beside the core package, and needs no fake-aisbf from a registry', async () => {
+  // This is checked before the install, so that npm never requests that name from a registry.
   const { stdout } = await execa('tar', ['xzOf', tarballs['aisbf-check-lab'], 'package/package.json']);
   expect(JSON.parse(stdout)).toMatchObject({ bundleDependencies: ['fake-aisbf'] });
   await install(project, tarballs['aisbf-check-lab'], ...VITEST);
 }, 300_000);
 
-test('answers for its version', async () => {
+test('prints its version', async () => {
   const version: unknown = JSON.parse(await readFile(join(root, 'packages', 'aisbf-check', 'package.json'), 'utf8'));
   const { stdout, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', '--version');
   expect(version).toMatchObject({ version: stdout });
   expect(exitCode).toBe(0);
 });
 
-test('gates from inside somebody else’s node_modules', async () => {
+test('runs gate from the node_modules of another project', async () => {
   const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--json');
   expect(stderr).not.toContain('Failed');
   expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'warn', exitCode: 0 });
@@ -142,7 +142,7 @@ test('gates from inside somebody else’s node_modules', async () => {
   expect(testCasesIn(withVitest ?? '')).toEqual(testCasesIn(without ?? ''));
 }, 120_000);
 
-test('a trace needs nothing beside it, but for gRPC, which says what', async () => {
+test('traces need no additional package except for gRPC, where the error names it', async () => {
   const diagnose = ['npx', '--no-install', 'aisbf-check', 'diagnose', '--report'];
   await inProject('env', ...diagnose, 'otlp=trace.jsonl');
   expect(await readFile(join(project, 'trace.jsonl'), 'utf8')).toContain('"name":"run tiny"');
@@ -151,7 +151,7 @@ test('a trace needs nothing beside it, but for gRPC, which says what', async () 
   expect(exitCode).toBe(0);
 }, 120_000);
 
-test('writes Allure results from there, with nothing of its own place in them', async () => {
+test('writes Allure results that contain no installation path', async () => {
   const { stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', 'gate', '--allure', 'allure');
   expect({ stderr, exitCode }).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Allure results in allure') });
   const results = resultsIn(join(project, 'allure'));
@@ -159,7 +159,7 @@ test('writes Allure results from there, with nothing of its own place in them', 
   expect(JSON.stringify([...results.values()])).not.toContain('node_modules');
 }, 120_000);
 
-test('runs a suite of their own, one test per cell', async () => {
+test("runs the user's own Vitest suite, with one test per test case", async () => {
   await mkdir(join(project, 'tests'), { recursive: true });
   await writeFile(join(project, 'tests', 'cluster.test.ts'), OWN_SUITE);
   const { stdout, exitCode } = await inProject('npx', '--no-install', 'vitest', 'run', '--reporter=json');
@@ -188,7 +188,7 @@ test('the lab runs from a shell in an empty folder, with nothing installed', asy
   const empty = await mkdtemp(join(tmpdir(), 'aisbf-check-npx-'));
   try {
     const packages = Object.values(tarballs).map((file) => `--package=${file}`);
-    const words = [
+    const args = [
       'exec',
       '--yes',
       '--prefer-offline',
@@ -204,9 +204,9 @@ test('the lab runs from a shell in an empty folder, with nothing installed', asy
       'node',
       '-p',
     ];
-    // An optional part of Testcontainers would be compiled where there is a compiler.
+    // Otherwise an optional dependency of Testcontainers would be compiled if a compiler is installed.
     const env = { ...npmEnv(), npm_config_ignore_scripts: 'true' };
-    const { stdout, exitCode, stderr } = await execa('npm', [...words, 'process.env.AISBF_CHECK_CLUSTER'], {
+    const { stdout, exitCode, stderr } = await execa('npm', [...args, 'process.env.AISBF_CHECK_CLUSTER'], {
       cwd: empty,
       env,
       reject: false,

@@ -10,7 +10,7 @@ import { startGrpcCollector } from '../../integrations/reports/otlp-collector.js
 import { install, packInto } from '../../support/tarballs.js';
 import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
-/** What a project may have had for years: other versions than those that this repository is developed with. */
+/** A user's project may have these versions, which are older than the ones that this repository uses. */
 const OLDER = ['vitest@3', '@opentelemetry/exporter-trace-otlp-grpc@0.57', '@aws-sdk/client-s3@3.600.0'] as const;
 
 const SUITE = `
@@ -40,7 +40,7 @@ beforeAll(async () => {
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'commonjs' }));
   await writeFile(join(project, 'aisbf-check.yaml'), tinyClusterFile([node]));
   await install(project, ...OLDER);
-  // Fails where npm finds a conflict (ERESOLVE).
+  // This fails if npm finds a peer dependency conflict (ERESOLVE).
   await install(project, ...Object.values(await packInto(project)));
 }, 1_800_000);
 
@@ -56,7 +56,7 @@ test('gate works in a project with Vitest 3', async () => {
   expect(await readFile(join(project, 'reports', 'junit.xml'), 'utf8')).toContain('name="node-health/n1/-/-/-/-"');
 });
 
-test('a suite of their own and spec files run in Vitest 3', async () => {
+test("the user's own suite and spec files run in Vitest 3", async () => {
   await mkdir(join(project, 'tests'));
   await writeFile(join(project, 'tests', 'cluster.test.ts'), SUITE);
   await writeFile(join(project, 'vitest.config.ts'), CONFIG);
@@ -68,7 +68,7 @@ test('a suite of their own and spec files run in Vitest 3', async () => {
   expect(exitCode).toBe(0);
 });
 
-test('a trace goes through the exporter that they have', async () => {
+test("sends a trace through the project's older exporter", async () => {
   await using collector = await startGrpcCollector();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' };
   const { stderr } = await inProject(['aisbf-check', 'diagnose', '--report', 'otlp'], env);
@@ -78,7 +78,7 @@ test('a trace goes through the exporter that they have', async () => {
   expect(probes.every(({ parentSpanId }) => parentSpanId === run?.spanId)).toBe(true);
 });
 
-test('records go to S3 through the client that they have', async () => {
+test("uploads records through the project's older S3 client", async () => {
   await using server = await startS3Server('checks');
   const { stderr, exitCode } = await inProject(['aisbf-check', 'nightly', '--upload', 's3://checks/nights'], server.env);
   expect(stderr).toContain('s3://checks/nights');

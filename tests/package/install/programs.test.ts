@@ -18,7 +18,7 @@ const manifest = z.object({
 });
 const manifestIn = async (folder: string) => manifest.parse(JSON.parse(await readFile(join(root, folder, 'package.json'), 'utf8')));
 
-/** Every program that npm links: of the packages, and of the package that an install from git makes of the repository. */
+/** Lists every executable that npm links, from the packages and from the root package that a git install uses. */
 const programs = (
   await Promise.all(
     ['.', 'packages/aisbf-check', 'packages/fake-aisbf'].map(async (folder) =>
@@ -27,14 +27,14 @@ const programs = (
   )
 ).flat();
 
-test.each(programs)('%s: Node.js 12 can read it', async (file) => {
+test.each(programs)('%s: Node.js 12 can parse it', async (file) => {
   const text = await readFile(join(root, file), 'utf8');
-  // What Node.js 12 knows is ECMAScript 2019 and import(). As a script: a static import, or await outside of a function, is an error.
+  // Node.js 12 supports ECMAScript 2019 and import(). Parsing as a script makes a static import or top-level await an error.
   const script = text.replaceAll(/\bimport\(/g, 'load(');
   expect(() => parse(script, { ecmaVersion: 2019, sourceType: 'script', allowHashBang: true })).not.toThrow();
 });
 
-test.each(programs)('%s names the Node.js that it needs before it does anything', async (file, name) => {
+test.each(programs)('%s reports the required Node.js version before it does anything else', async (file, name) => {
   const { engines } = await manifestIn('.');
   const older = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '18.20.8' } });";
   const preloaded = `data:text/javascript,${encodeURIComponent(older)}`;
@@ -48,8 +48,8 @@ test.each(programs)('%s names the Node.js that it needs before it does anything'
   });
 });
 
-test('the repository is the same package for npm as packages/aisbf-check', async () => {
-  const [whole, core] = await Promise.all([manifestIn('.'), manifestIn('packages/aisbf-check')]);
+test('the root package.json matches that of packages/aisbf-check', async () => {
+  const [rootManifest, core] = await Promise.all([manifestIn('.'), manifestIn('packages/aisbf-check')]);
   const inside = (path: string): string => path.replace('./', './packages/aisbf-check/');
   const expected = Object.entries(core.exports).map(([entry, to]) => {
     if (entry === './package.json') return [entry, to];
@@ -58,8 +58,8 @@ test('the repository is the same package for npm as packages/aisbf-check', async
       typeof to === 'string' ? inside(to) : Object.fromEntries(Object.entries(to).map(([kind, path]) => [kind, inside(path)])),
     ];
   });
-  expect(whole.exports).toEqual(Object.fromEntries(expected));
-  expect(whole).toMatchObject({ version: core.version, engines: core.engines, dependencies: core.dependencies });
+  expect(rootManifest.exports).toEqual(Object.fromEntries(expected));
+  expect(rootManifest).toMatchObject({ version: core.version, engines: core.engines, dependencies: core.dependencies });
 });
 
 test('the docs and generated files import only what an install from git exports', async () => {

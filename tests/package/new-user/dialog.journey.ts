@@ -7,34 +7,34 @@ import type { GetWorld } from './support/world.js';
 
 const ENTER = '\r';
 
-/** The dialog of `init` in a terminal, from addresses alone to the first right finding. */
+/** Tests the interactive `init` dialog, from the node addresses to the first correct finding. */
 export function dialog(get: GetWorld): void {
   describe('init in a terminal', () => {
-    it('proposes what the nodes say, writes a file, and diagnose names the sick node with it', async () => {
+    it('suggests values read from the nodes, and writes a file with which diagnose finds the faulty node', async () => {
       const { lab, project } = get();
       const folder = await project.folder('dialog');
       const token = lab.env['AISBF_TOKEN_ADMIN'] ?? '';
       const env = { AISBF_CHECK_USER_TOKEN: token };
       const terminal = inTerminal(folder, env, ['init'], 'results', [project.command]);
-      const response = async (request: string, keys = ''): Promise<void> => {
-        await terminal.until(request);
+      const replyTo = async (prompt: string, keys = ''): Promise<void> => {
+        await terminal.until(prompt);
         terminal.press(`${keys}${ENTER}`);
       };
-      await response('Addresses of the nodes', lab.nodes.map(({ url }) => url).join(' '));
+      await replyTo('Addresses of the nodes', lab.nodes.map(({ url }) => url).join(' '));
       await terminal.until('AISBF node');
-      await response('Address of the load balancer', lab.balancer.url);
-      await response('Response header of the balancer');
-      await response('Ids of the nodes');
-      await response('Name of the cluster');
-      await response('with a global token');
-      await response('Name of a user', 'admin');
-      await response('with a token of admin');
-      await response('Is admin a dedicated test user');
+      await replyTo('Address of the load balancer', lab.balancer.url);
+      await replyTo('Response header of the balancer');
+      await replyTo('Ids of the nodes');
+      await replyTo('Name of the cluster');
+      await replyTo('with a global token');
+      await replyTo('Name of a user', 'admin');
+      await replyTo('with a token of admin');
+      await replyTo('Is admin a dedicated test user');
       await terminal.until('accepted by 3 of 3 nodes');
-      await response("Read admin's own routes");
-      await response('MySQL URL');
-      await response('Redis URL');
-      await response('Routes that your apps call');
+      await replyTo("Read admin's own routes");
+      await replyTo('MySQL URL');
+      await replyTo('Redis URL');
+      await replyTo('Routes that your apps call');
       await terminal.until('Wrote aisbf-check.yaml');
       expect(await terminal.ended).toBe(0);
       expect(terminal.shown()).not.toContain(token);

@@ -1,10 +1,10 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files use this syntax for variables
 import { beforeAll, describe, expect, it } from 'vitest';
 import { documentSchema } from '../../../packages/aisbf-check/src/report/document-schema.js';
 import { withFault } from '../../support/with-fault.js';
 import type { GetWorld } from './support/world.js';
 
-/** Exactly what the playbook gives, as a cluster file. */
+/** Tests a cluster file that has only the four inputs of the playbook. */
 export function fourInputs(get: GetWorld): void {
   describe("the playbook's four inputs: addresses, one user, that user's token, three routes", () => {
     let folder: string;
@@ -23,9 +23,9 @@ export function fourInputs(get: GetWorld): void {
     async function diagnose() {
       const { project, lab } = get();
       const token = lab.env['AISBF_TOKEN_ADMIN'] ?? '';
-      const ended = await project.run(folder, ['diagnose', '--allow', 'spends', '--json'], { TOKEN: token });
-      expect(`${ended.stdout}${ended.stderr}`).not.toContain(token);
-      return { exitCode: ended.exitCode, document: documentSchema.parse(JSON.parse(ended.stdout)) };
+      const result = await project.run(folder, ['diagnose', '--allow', 'spends', '--json'], { TOKEN: token });
+      expect(`${result.stdout}${result.stderr}`).not.toContain(token);
+      return { exitCode: result.exitCode, document: documentSchema.parse(JSON.parse(result.stdout)) };
     }
 
     it('healthy: exit 0, every route passed on every node', async () => {

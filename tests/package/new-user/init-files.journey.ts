@@ -10,18 +10,18 @@ import { withFault } from '../../support/with-fault.js';
 import { INIT_FILES, type InitFile } from './support/init-files.js';
 import type { GetWorld } from './support/world.js';
 
-const ALLOWANCES: readonly (readonly string[])[] = [[], ['--allow', 'spends,mutates']];
+const PERMISSION_ARGS: readonly (readonly string[])[] = [[], ['--allow', 'spends,mutates']];
 
-/** An ordinary run takes so many of the files; the nightly run takes each. */
+/** An ordinary run tests this many files. The nightly run tests all of them. */
 const SAMPLE = 2;
 
-/** Every file that `init` writes, on a healthy cluster and on sick ones. */
+/** Tests the files that `init` writes, on a healthy cluster and on faulty ones. */
 export function initFiles(get: GetWorld): void {
   const seed = scenarioSeed();
   const files = drawn(INIT_FILES, SAMPLE, seed);
   const written = new Map<InitFile, string>();
 
-  /** The folder that holds this file; `init` writes it on the healthy cluster, once. */
+  /** Returns the folder of this file. On the first call, `init` writes the file against the healthy cluster. */
   async function folderOf(file: InitFile): Promise<string> {
     const { project, lab } = get();
     const known = written.get(file);
@@ -36,10 +36,10 @@ export function initFiles(get: GetWorld): void {
   }
 
   async function diagnose(file: InitFile, lab: Lab, allow: readonly string[]) {
-    const ended = await get().project.run(await folderOf(file), ['diagnose', '--json', ...allow], file.env(lab));
-    const { verdict, inconclusive, findings } = documentSchema.parse(JSON.parse(ended.stdout));
+    const result = await get().project.run(await folderOf(file), ['diagnose', '--json', ...allow], file.env(lab));
+    const { verdict, inconclusive, findings } = documentSchema.parse(JSON.parse(result.stdout));
     return {
-      exitCode: ended.exitCode,
+      exitCode: result.exitCode,
       verdict,
       inconclusive,
       found: findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)].join(' ')),
@@ -47,7 +47,7 @@ export function initFiles(get: GetWorld): void {
   }
 
   describe.each(files)(`a file that init writes: $name (${sampleText(files.length, INIT_FILES.length, seed)})`, (file) => {
-    it.each(ALLOWANCES.map((allow) => [allow.join(' ') || 'reading only', allow] as const))('healthy, %s', async (_name, allow) => {
+    it.each(PERMISSION_ARGS.map((allow) => [allow.join(' ') || 'reading only', allow] as const))('healthy, %s', async (_name, allow) => {
       expect(await diagnose(file, get().lab, allow)).toEqual({
         exitCode: 0,
         verdict: file.healthy.length === 0 ? 'pass' : 'warn',
@@ -59,7 +59,7 @@ export function initFiles(get: GetWorld): void {
     it.each(Object.entries(file.sick))('%s', async (fault, expected) => {
       await folderOf(file);
       await withFault(get().lab, fault, async () => {
-        for (const allow of ALLOWANCES) {
+        for (const allow of PERMISSION_ARGS) {
           const { exitCode, found } = await diagnose(file, get().lab, allow);
           const { exitCode: code, found: finds } =
             'reading' in expected ? (allow.length === 0 ? expected.reading : expected.allowed) : expected;

@@ -9,7 +9,7 @@ import { ownProject } from './own-project.journey.js';
 import { reading } from './reading.journey.js';
 import { installTarball, type Project } from './support/project.js';
 
-// One file, so that the tarball is packed and installed once, and one lab serves every journey.
+// All journeys run from this file, so that the tarball is packed and installed once and they share one lab.
 let project: Project | undefined;
 let lab: Lab | undefined;
 

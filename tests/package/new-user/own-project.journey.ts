@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files use this syntax for variables
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -58,9 +58,9 @@ const results = z.object({
   testResults: z.array(z.object({ assertionResults: z.array(z.object({ fullName: z.string(), status: z.string() })) })),
 });
 
-/** What somebody builds into a project of their own. */
+/** Tests the gate, a custom check, a Vitest suite and the lab library in a user's own project. */
 export function ownProject(get: GetWorld): void {
-  describe('a project of their own', () => {
+  describe("a user's own project", () => {
     let folder: string;
     let env: Readonly<Record<string, string>>;
     beforeAll(async () => {
@@ -78,7 +78,7 @@ export function ownProject(get: GetWorld): void {
       });
     });
 
-    it('gate: exit 0 and JUnit on a healthy cluster, with a check of their own among the test cases', async () => {
+    it('gate exits 0 on a healthy cluster, and the JUnit report includes the custom check', async () => {
       const { exitCode, stdout, stderr } = await get().project.run(folder, ['gate', '--json'], env);
       expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
       expect(documentSchema.parse(JSON.parse(stdout)).checks.find(({ id }) => id === 'health-is-json')).toMatchObject({
@@ -87,7 +87,7 @@ export function ownProject(get: GetWorld): void {
       expect(await readFile(join(folder, 'reports', 'junit.xml'), 'utf8')).toContain('name="health-is-json/aisbf-1/-/-/-/-"');
     });
 
-    it('gate: exit 1 on a sick cluster, and JUnit has the failure', async () => {
+    it('gate exits 1 on a faulty cluster, and the JUnit report has the failure', async () => {
       const { exitCode } = await withFault(get().lab, 'node-down:aisbf-1', () => get().project.run(folder, ['gate', '--json'], env));
       expect(exitCode).toBe(1);
       expect(await readFile(join(folder, 'reports', 'junit.xml'), 'utf8')).toMatch(/name="node-health\/aisbf-1[^>]*>\s*<failure/);
@@ -99,12 +99,12 @@ export function ownProject(get: GetWorld): void {
       return new Map(tests.map(({ fullName, status }) => [fullName, status]));
     }
 
-    it('a suite of their own: one test for each test case, red where a node is down', async () => {
+    it('a Vitest suite gets one test per test case, and those of a down node fail', async () => {
       const healthy = await suite();
       expect([healthy.get('health-is-json/aisbf-3/-/-/-/-'), healthy.get('no finding')]).toEqual(['passed', 'passed']);
-      const sick = await withFault(get().lab, 'node-down:aisbf-1', suite);
-      expect([sick.get('node-health/aisbf-1/-/-/-/-'), sick.get('no finding')]).toEqual(['failed', 'failed']);
-      expect(sick.get('node-health/aisbf-2/-/-/-/-')).toBe('passed');
+      const faulty = await withFault(get().lab, 'node-down:aisbf-1', suite);
+      expect([faulty.get('node-health/aisbf-1/-/-/-/-'), faulty.get('no finding')]).toEqual(['failed', 'failed']);
+      expect(faulty.get('node-health/aisbf-2/-/-/-/-')).toBe('passed');
     });
 
     it('the lab library of the tarball starts a lab, and the library diagnoses it', async () => {

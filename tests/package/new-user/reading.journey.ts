@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files use this syntax for variables
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -6,9 +6,9 @@ import { documentSchema } from '../../../packages/aisbf-check/src/report/documen
 import { withFault } from '../../support/with-fault.js';
 import type { GetWorld } from './support/world.js';
 
-/** What somebody reads after a run, and before the first one. */
+/** Tests the output that a user reads before the first run and after a run. */
 export function reading(get: GetWorld): void {
-  describe('reading', () => {
+  describe('reading the output', () => {
     let folder: string;
     let env: Readonly<Record<string, string>>;
     beforeAll(async () => {
@@ -25,7 +25,7 @@ export function reading(get: GetWorld): void {
 
     const run = (words: readonly string[]) => get().project.run(folder, words, env);
 
-    it('explain finds a symptom by its words, and the page of each finding', async () => {
+    it('explain finds a symptom by its description, and the page of a finding by its id', async () => {
       const symptom = await run(['explain', 'every other request fails']);
       expect(symptom.exitCode).toBe(0);
       expect(symptom.stdout).toContain('Findings to think of first');
@@ -38,12 +38,12 @@ export function reading(get: GetWorld): void {
     it('doctor: exit 0 on a healthy cluster, exit 1 with the name of the node that is down', async () => {
       const healthy = await run(['doctor']);
       expect({ exitCode: healthy.exitCode, stdout: healthy.stdout }).toMatchObject({ exitCode: 0 });
-      const sick = await withFault(get().lab, 'node-down:aisbf-1', () => run(['doctor']));
-      expect(sick.exitCode).toBe(1);
-      expect(sick.stdout).toContain('aisbf-1');
+      const faulty = await withFault(get().lab, 'node-down:aisbf-1', () => run(['doctor']));
+      expect(faulty.exitCode).toBe(1);
+      expect(faulty.stdout).toContain('aisbf-1');
     });
 
-    it('judge says of a stored record what the run said, and first of a truncated one that it is truncated', async () => {
+    it('judge reports the same findings as the run, and flags a truncated record first', async () => {
       const first = await withFault(get().lab, 'node-down:aisbf-1', () => run(['diagnose', '--json', '--record', 'run.ndjson']));
       const again = await run(['judge', 'run.ndjson', '--json']);
       const findings = (stdout: string) => documentSchema.parse(JSON.parse(stdout)).findings;

@@ -6,10 +6,10 @@ import { runProgram } from './programs.js';
 export const root = join(import.meta.dirname, '../../../..');
 export const chart = join(root, 'deploy/helm/aisbf-check');
 
-/** What a chart that can be installed must be given. */
+/** The minimum values that the chart requires. */
 export const MIN = { image: { repository: 'registry.example/aisbf-check' }, clusterFile: 'nodes: ["http://n1:17765"]\n' };
 
-/** `helm template` with these values. */
+/** Runs `helm template` with these values. */
 export const template = (values: object, ...options: readonly string[]) =>
   runProgram('helm', ['template', 'shop', chart, '--values', '-', ...options], JSON.stringify(values));
 
@@ -35,11 +35,11 @@ const resource = z.object({
 /** A Kubernetes object as the chart renders it. */
 export type Resource = z.infer<typeof resource>;
 
-/** The objects of a manifest. */
+/** Parses the Kubernetes objects of a manifest. */
 export const resourcesIn = (manifest: string): readonly Resource[] =>
   parseAllDocuments(manifest).map((document) => resource.parse(document.toJS()));
 
-/** The pod of a CronJob or a Job. */
+/** Returns the pod spec of a CronJob or a Job. */
 export function podOf({ kind, spec }: Resource): z.infer<typeof podSpec> {
   const job =
     kind === 'CronJob' ? z.object({ jobTemplate: z.object({ spec: jobSpec }) }).parse(spec).jobTemplate.spec : jobSpec.parse(spec);

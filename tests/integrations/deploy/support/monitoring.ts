@@ -22,17 +22,17 @@ const alerts = z.object({
   }),
 });
 
-/** A series and its value now. */
+/** A time series and its current value. */
 export type Sample = z.infer<typeof vector>['data']['result'][number];
 
-async function demandReady(url: string): Promise<void> {
+async function assertReady(url: string): Promise<void> {
   const { ok, status } = await fetch(url);
   if (!ok) throw new Error(`${url} responds with ${status}`);
 }
 
 /**
- * A real Prometheus with our alert rules. It scrapes a Pushgateway and a node exporter, which reads the folder `textfiles`. All of them listen
- * on loopback and end when it is disposed of.
+ * Starts a real Prometheus with our alert rules. It scrapes a Pushgateway and a node exporter, which reads the folder `textfiles`.
+ * All three listen on loopback and stop when the result is disposed of.
  */
 export async function startMonitoring() {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-monitoring-'));
@@ -53,7 +53,7 @@ export async function startMonitoring() {
   const start = (name: string, ...args: readonly string[]) => execa(program(name), args, { cwd: folder, reject: false });
   const children = [
     start('prometheus', '--config.file=prometheus.yml', '--storage.tsdb.path=data', `--web.listen-address=${prometheus}`),
-    // Debian's build keeps what was pushed for the next one.
+    // By default, Debian's build persists pushed metrics across restarts.
     start('prometheus-pushgateway', `--web.listen-address=${pushgateway}`, '--persistence.file='),
     start(
       'prometheus-node-exporter',
@@ -70,7 +70,7 @@ export async function startMonitoring() {
   const url = `http://${prometheus}`;
   const ready = [`${url}/-/ready`, `http://${pushgateway}/-/ready`, `http://${exporter}/`];
   await vi
-    .waitFor(() => Promise.all(ready.map(demandReady)), { timeout: 30_000 })
+    .waitFor(() => Promise.all(ready.map(assertReady)), { timeout: 30_000 })
     .catch(async (error: unknown) => {
       await stop();
       throw error;
@@ -79,14 +79,14 @@ export async function startMonitoring() {
     url,
     pushgateway: `http://${pushgateway}`,
     textfiles,
-    /** What an expression gives now. */
+    /** Evaluates a PromQL expression at the current time. */
     async query(expr: string): Promise<readonly Sample[]> {
       const response = await fetch(`${url}/api/v1/query?${new URLSearchParams({ query: expr })}`);
-      const answer = vector.safeParse(await response.json());
-      if (!answer.success) throw new Error(`Prometheus rejects ${expr}`);
-      return answer.data.data.result;
+      const parsed = vector.safeParse(await response.json());
+      if (!parsed.success) throw new Error(`Prometheus rejects ${expr}`);
+      return parsed.data.data.result;
     },
-    /** Alerts that fire now. */
+    /** Returns the alerts that are firing. */
     async firing() {
       const { data } = alerts.parse(await (await fetch(`${url}/api/v1/alerts`)).json());
       return data.alerts.filter(({ state }) => state === 'firing');
@@ -95,5 +95,5 @@ export async function startMonitoring() {
   };
 }
 
-/** The running programs. */
+/** The running Prometheus, Pushgateway and node exporter. */
 export type Monitoring = Awaited<ReturnType<typeof startMonitoring>>;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { portOf } from '../../../../packages/fake-aisbf/src/net/port-hold.js';
 
-/** A TCP server that answers what it is sent, each time after its name. */
+/** Starts a TCP server that echoes each chunk, prefixed with its name. */
 export async function echoServer(name: string) {
   const sockets = new Set<Socket>();
   const remoteAddresses: (string | undefined)[] = [];

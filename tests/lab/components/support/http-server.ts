@@ -3,36 +3,36 @@ import type { RequestListener } from 'node:http';
 import { onTestFinished } from 'vitest';
 import { listenOnLoopback } from '../../../../packages/lab/src/net/http-server.js';
 
-/** An HTTP server for one test. */
+/** Starts an HTTP server that closes when the test ends. */
 export async function httpServer(listener: RequestListener) {
   const { port, close } = await listenOnLoopback(listener);
   onTestFinished(close);
   return { host: '127.0.0.1', port };
 }
 
-/** A server that says its name, the path and the headers it got. */
+/** Starts a server that responds with its name and the request's path and headers. */
 export function sayingServer(name: string) {
   return httpServer((request, response) => {
     response.setHeader('content-type', 'application/json').end(JSON.stringify({ name, url: request.url, headers: request.headers }));
   });
 }
 
-/** A server that says `first` and ends only when told to. */
+/** Starts a server that sends the chunk `first`, then waits until the test finishes or aborts the response. */
 export async function streamingServer() {
-  const told = new EventEmitter();
-  const sent = once(told, 'asked');
-  const finish = once(told, 'finish');
+  const events = new EventEmitter();
+  const sent = once(events, 'asked');
+  const finish = once(events, 'finish');
   const endpoint = await httpServer(async (_request, response) => {
     response.write('first');
-    told.emit('asked');
+    events.emit('asked');
     const [how] = await finish;
     if (how === 'end') response.end(' last');
     else response.destroy();
   });
-  return { endpoint, asked: sent, finish: () => told.emit('finish', 'end'), breakOff: () => told.emit('finish', 'break') };
+  return { endpoint, asked: sent, finish: () => events.emit('finish', 'end'), breakOff: () => events.emit('finish', 'break') };
 }
 
-/** A loopback endpoint that nobody listens on. */
+/** Returns a loopback endpoint that refuses connections. */
 export async function nobody() {
   const { port, close } = await listenOnLoopback(() => undefined);
   await close();

@@ -1,5 +1,5 @@
 /**
- * Owns a small lab until it is killed. Argument: what to do once it stands: `stay` or `leave`. Writes the lab's folder to stdout.
+ * Starts a small lab and prints its folder. With the argument `stay` it then runs until it is killed; with `leave` it exits.
  */
 import { createJiti } from 'jiti';
 

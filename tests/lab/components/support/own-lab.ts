@@ -10,7 +10,7 @@ export interface OwnedLab {
   readonly dir: string;
 }
 
-/** A process of its own that owns a lab. */
+/** Starts a lab in a separate owner process, which then keeps running (`stay`) or exits (`leave`). */
 export async function ownLab(then: 'stay' | 'leave'): Promise<OwnedLab> {
   const script = fileURLToPath(new URL('./lab-owner.mjs', import.meta.url));
   const owner = spawn(process.execPath, [script, then], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -21,13 +21,13 @@ export async function ownLab(then: 'stay' | 'leave'): Promise<OwnedLab> {
   return { owner, dir: String(dir) };
 }
 
-interface Seen {
+interface ProcessInfo {
   readonly pid: number;
   readonly command: string;
 }
 
-/** Living processes that have to do with a folder, by command line, environment or where they are: other means than the warden's own list. */
-export function processesOf(dir: string): readonly Seen[] {
+/** Finds running processes whose command line, environment or working directory contains `dir`, without using the watchdog's list. */
+export function processesOf(dir: string): readonly ProcessInfo[] {
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
     .flatMap((entry) => {
@@ -37,7 +37,7 @@ export function processesOf(dir: string): readonly Seen[] {
     });
 }
 
-/** Redis writes its title over its arguments and environment, but stays in its folder. */
+/** Redis overwrites its arguments and environment with its title, so only its working directory identifies it. */
 function cwdOf(pid: string): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/cwd`);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-/** A TCP client whose state a test can look at. */
+/** Connects a TCP client that exposes its received data and its error to the test. */
 export async function tcpClient(port: number) {
   const socket = connect(port, '127.0.0.1');
   let received = '';

@@ -12,15 +12,15 @@ const TUN = '/dev/net/tun';
 async function install(): Promise<void> {
   const { exitCode } = await execa('dpkg', ['-s', ...PACKAGES], { reject: false });
   if (exitCode === 0) return;
-  const words = ['install', '-y', '-qq', '--no-install-recommends', ...PACKAGES];
+  const args = ['install', '-y', '-qq', '--no-install-recommends', ...PACKAGES];
   const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  const { exitCode: code } = await execa('apt-get', words, { env, reject: false });
+  const { exitCode: code } = await execa('apt-get', args, { env, reject: false });
   if (code === 0) return;
   await execa('apt-get', ['update', '-qq']);
-  await execa('apt-get', words, { env });
+  await execa('apt-get', args, { env });
 }
 
-/** Why no engine of an ordinary user can run here; undefined where one can. */
+/** Returns why a rootless Docker engine cannot run here, or undefined if it can. */
 export async function rootlessLack(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'only root can make another user for it';
   const { exitCode } = await execa('setpriv', ['--reuid=65534', '--clear-groups', 'unshare', '--user', 'true'], { reject: false });
@@ -32,24 +32,24 @@ export async function rootlessLack(): Promise<string | undefined> {
 }
 
 export interface RootlessDocker extends AsyncDisposable {
-  /** For DOCKER_HOST. */
+  /** The value for DOCKER_HOST. */
   readonly host: string;
 }
 
-/** Starts an engine of an ordinary user, as many laptops have one. That user is made for it, and is gone with it. */
+/** Starts a rootless Docker engine, as many laptops have. It runs as a temporary user, who is deleted on disposal. */
 export async function startRootlessDocker(): Promise<RootlessDocker> {
   await install();
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-rootless-'));
   const [home, run] = [join(folder, 'home'), join(folder, 'run')];
-  // As it is on machines that udev looks after.
+  // This is the mode that udev sets on ordinary machines.
   await chmod(TUN, 0o666);
   await chmod(folder, 0o755);
   await execa('useradd', ['--create-home', '--home-dir', home, USER]);
   await mkdir(run, { mode: 0o700 });
   await execa('chown', [USER, run]);
   const env = { HOME: home, TMPDIR: home, XDG_RUNTIME_DIR: run, PATH: `${process.env['PATH']}:/usr/sbin:/sbin` };
-  const words = ['--reuid', USER, '--regid', USER, '--init-groups', START, '--storage-driver', 'vfs', '--iptables=false'];
-  const engine = execa('setpriv', words, { env, all: true, reject: false });
+  const args = ['--reuid', USER, '--regid', USER, '--init-groups', START, '--storage-driver', 'vfs', '--iptables=false'];
+  const engine = execa('setpriv', args, { env, all: true, reject: false });
   const socket = join(run, 'docker.sock');
   try {
     await vi.waitFor(() => access(socket), { timeout: 60_000, interval: 200 });

@@ -3,7 +3,10 @@ import { dockerEngine } from '../../../../packages/lab/src/docker/docker-engine.
 
 const available = await dockerEngine.available();
 
-/** `describe` for what needs the docker engine: in a project that is only run where one responds; where it does not, the suite fails and says why. */
+/**
+ * Defines a suite that needs Docker. Its project runs only where an engine responds; otherwise the suite fails, with the reason in its
+ * title.
+ */
 export function describeDocker(name: string, tests: () => void): void {
   describe(available === true ? name : `${name} (${available})`, tests);
 }

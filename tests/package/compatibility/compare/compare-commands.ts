@@ -3,10 +3,10 @@ import type { Command } from '../surface/commands.js';
 
 const flagsOf = (term: string): readonly string[] => term.split(/[ ,]+/).filter((word) => word.startsWith('-'));
 
-/** `<file>` is a value that must be given, `[file]` one that may be left out, `...` several. */
+/** Returns the shape of an option's argument: `<file>` is required, `[file]` is optional, and `...` is variadic. */
 const argumentOf = (term: string): string => /[<[].*/.exec(term)?.[0].replace(/[^<[.]+/g, '') ?? '';
 
-/** An option that the help does not show is still one: then the other, which is none, is complained about. */
+/** Tests whether an option that the help omits is still accepted. If it is, the program complains about the invalid option after it. */
 function isHidden(program: string, words: readonly string[], term: string): boolean {
   const option = flagsOf(term).at(-1) ?? term;
   const { stderr } = spawnSync(
@@ -19,7 +19,7 @@ function isHidden(program: string, words: readonly string[], term: string): bool
   return stderr.includes("'--no-such-option'") || !stderr.includes('unknown option');
 }
 
-/** Arguments beside options: how many a command must get, and how many it may. */
+/** Returns the minimum and maximum number of positional arguments of a command. */
 function argumentsOf({ usage }: Command): { readonly least: number; readonly most: number } {
   const words = usage.replace('[options]', '').match(/[<[][^\]>]+[\]>]/g) ?? [];
   return {
@@ -28,7 +28,7 @@ function argumentsOf({ usage }: Command): { readonly least: number; readonly mos
   };
 }
 
-/** @returns commands, options, and values of options that were accepted and are not today */
+/** Lists the commands, options and option values that a release accepted and the current version does not. */
 export function compareCommands(
   released: Readonly<Record<string, Command>>,
   today: Readonly<Record<string, Command>>,
@@ -42,11 +42,11 @@ export function compareCommands(
     const options = Object.entries(command.options).flatMap(([term, values]) => {
       const found = Object.entries(other.options).find(([one]) => flagsOf(term).every((flag) => flagsOf(one).includes(flag)));
       if (found === undefined) return isHidden(programs[program] ?? '', words, term) ? [] : [`${name} ${term} is gone`];
-      const [term2, accepted] = found;
+      const [currentTerm, accepted] = found;
       const gone =
         accepted.length === 0 ? [] : values.length === 0 ? ['other values'] : values.filter((value) => !accepted.includes(value));
       return [
-        ...(argumentOf(term) === argumentOf(term2) ? [] : [`${name} ${term} is ${term2}`]),
+        ...(argumentOf(term) === argumentOf(currentTerm) ? [] : [`${name} ${term} is ${currentTerm}`]),
         ...gone.map((value) => `${name} ${term} does not accept ${value}`),
       ];
     });

@@ -4,9 +4,9 @@ import { TypeComparison } from './compare-types.js';
 import { ts } from './compiler.js';
 import { isListOfValues } from './type-kinds.js';
 
-/** Types that users give us without a function that takes them: a package's own exports, by convention. Lists of values are written too. */
+/** Users provide these types by convention, as exports of their own package, so no function signature shows them as inputs. */
 const PROVIDED_BY_USERS = ['CommandPackage'];
-/** Types that users only write: arguments of functions. */
+/** Users only write these types, as function arguments. */
 const ONLY_WRITTEN = /Options$/;
 
 const options = (root: string): ts.CompilerOptions => ({
@@ -21,7 +21,7 @@ const options = (root: string): ts.CompilerOptions => ({
   noEmit: true,
 });
 
-/** What an entry exports, under the names that users import. */
+/** Returns the exports of an entry point, keyed by the names that users import. */
 function exportsOf(checker: ts.TypeChecker, module: ts.Symbol): ReadonlyMap<string, ts.Symbol> {
   return new Map(
     checker
@@ -52,17 +52,17 @@ function compareSymbols(
   return [...values, ...comparison.compare(before, now, 'read', name), ...filled];
 }
 
-/** An entry of a package, as users name it. */
-const placeOf = (name: string, entry: string): string => (entry === 'index' ? name : `${name}/${entry}`);
+/** Returns the import specifier of a package's entry point. */
+const specifierOf = (name: string, entry: string): string => (entry === 'index' ? name : `${name}/${entry}`);
 
 /**
- * Compares what packages exported, as {@link typesOf} wrote it, with what they export today.
- * @param released the text of each package, by its name
- * @returns what is gone or narrower
+ * Compares the released exports, as {@link typesOf} stored them, with the current ones.
+ * @param released the declaration file of each package, keyed by package name
+ * @returns the exports that were removed or narrowed
  */
 export function comparePackages(released: Readonly<Record<string, string>>, today: readonly Package[], root: string): readonly string[] {
   const entries = new Map(
-    today.flatMap(({ name, entries }) => entries.map((entry) => [placeOf(name, entry.name.replaceAll('-', '_')), entry.types])),
+    today.flatMap(({ name, entries }) => entries.map((entry) => [specifierOf(name, entry.name.replaceAll('-', '_')), entry.types])),
   );
   const program = ts.createProgram([...Object.values(released), ...entries.values()], options(root));
   const checker = program.getTypeChecker();
@@ -76,15 +76,15 @@ export function comparePackages(released: Readonly<Record<string, string>>, toda
   return Object.entries(released).flatMap(([name, file]) => {
     const namespaces = checker.getExportsOfModule(moduleOf(file)).filter(({ flags }) => (flags & ts.SymbolFlags.Namespace) !== 0);
     return namespaces.flatMap((namespace) => {
-      const place = placeOf(name, namespace.name);
-      const types = entries.get(place);
-      if (types === undefined) return [`${place} is gone`];
+      const specifier = specifierOf(name, namespace.name);
+      const types = entries.get(specifier);
+      if (types === undefined) return [`${specifier} is gone`];
       const now = exportsOf(checker, moduleOf(types));
       const found = [...exportsOf(checker, namespace)].flatMap(([exported, symbol]) => {
         const other = now.get(exported);
         return other === undefined ? [`${exported} is gone`] : compareSymbols(checker, comparison, symbol, other, exported);
       });
-      return [...new Set(found)].map((text) => `${place}: ${text}`);
+      return [...new Set(found)].map((text) => `${specifier}: ${text}`);
     });
   });
 }

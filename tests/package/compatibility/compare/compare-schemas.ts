@@ -20,7 +20,7 @@ const schema = z.looseObject({
 });
 type Schema = z.infer<typeof schema>;
 
-/** `written`: a file that users write. `read`: a document that they get from us. */
+/** `written` is a file that users write, and `read` is a document that they get from us. */
 export type Way = 'read' | 'written';
 
 class SchemaComparison {
@@ -29,10 +29,10 @@ class SchemaComparison {
   readonly #way: Way;
   readonly #open = new Set<string>();
 
-  constructor(released: unknown, today: unknown, way: Way) {
+  constructor(released: unknown, today: unknown, direction: Way) {
     this.#released = released;
     this.#today = today;
-    this.#way = way;
+    this.#way = direction;
   }
 
   compare(released: unknown, today: unknown, path: string): readonly string[] {
@@ -42,12 +42,12 @@ class SchemaComparison {
     if (refOf(released) !== '') this.#open.add(pair);
     const before = branchesOf(released, this.#released);
     const now = branchesOf(today, this.#today);
-    const kept = before.flatMap((branch) => least(now.map((other) => this.#compareBranch(branch, other, path))) ?? []);
+    const kept = before.flatMap((branch) => shortest(now.map((other) => this.#compareBranch(branch, other, path))) ?? []);
     if (this.#way === 'written') return kept;
-    const strange = now.filter(
+    const newTypes = now.filter(
       ({ type }) => type !== undefined && !before.some((branch) => branch.type === undefined || branch.type === type),
     );
-    return [...kept, ...strange.map(({ type }) => `${path} may be ${String(type)}`)];
+    return [...kept, ...newTypes.map(({ type }) => `${path} may be ${String(type)}`)];
   }
 
   #compareBranch(released: Schema, today: Schema, path: string): readonly string[] {
@@ -83,7 +83,7 @@ class SchemaComparison {
 
   #compareFields(released: Schema, today: Schema, path: string): readonly string[] {
     const fields = Object.entries(released.properties).flatMap(([name, value]) => {
-      const other = today.properties[name] ?? (this.#way === 'written' ? open(today) : undefined);
+      const other = today.properties[name] ?? (this.#way === 'written' ? additionalPropertiesOf(today) : undefined);
       return other === undefined ? [`${path}.${name} is gone`] : this.compare(value, other, `${path}.${name}`);
     });
     const [needed, given] = this.#way === 'written' ? [today.required, released.required] : [released.required, today.required];
@@ -98,7 +98,7 @@ class SchemaComparison {
 
   #compareItems({ items: released }: Schema, { items: today }: Schema, path: string): readonly string[] {
     if (released === undefined || today === undefined) return [];
-    // A list of fixed places, each with a schema of its own.
+    // A tuple has a separate schema for each position.
     if (Array.isArray(released) && Array.isArray(today))
       return released.flatMap((one, index) => this.compare(one, today[index], `${path}[${index}]`));
     return Array.isArray(released) || Array.isArray(today) ? [`${path} is another list`] : this.compare(released, today, `${path}[]`);
@@ -107,15 +107,17 @@ class SchemaComparison {
 
 const refOf = (value: unknown): string => schema.safeParse(value).data?.$ref ?? '';
 
-const open = ({ additionalProperties }: Schema): unknown => (additionalProperties === false ? undefined : (additionalProperties ?? {}));
+const additionalPropertiesOf = ({ additionalProperties }: Schema): unknown =>
+  additionalProperties === false ? undefined : (additionalProperties ?? {});
 
-const valuesOf = (of: Schema): readonly string[] | undefined =>
-  of.enum?.map((value) => JSON.stringify(value)) ?? ('const' in of && of.const !== undefined ? [JSON.stringify(of.const)] : undefined);
+const valuesOf = (branch: Schema): readonly string[] | undefined =>
+  branch.enum?.map((value) => JSON.stringify(value)) ??
+  ('const' in branch && branch.const !== undefined ? [JSON.stringify(branch.const)] : undefined);
 
-const least = (results: readonly (readonly string[])[]): readonly string[] | undefined =>
+const shortest = (results: readonly (readonly string[])[]): readonly string[] | undefined =>
   results.toSorted((one, other) => one.length - other.length)[0];
 
-/** What a schema allows, one by one: without references and alternatives. */
+/** Resolves references and unions into a flat list of alternatives. */
 function branchesOf(value: unknown, root: unknown): readonly Schema[] {
   if (typeof value !== 'object') return [schema.parse({})];
   const found = schema.parse(value);
@@ -131,7 +133,7 @@ function branchesOf(value: unknown, root: unknown): readonly Schema[] {
   return Array.isArray(found.type) ? found.type.map((type) => ({ ...found, type })) : [found];
 }
 
-/** @returns what a schema of today does not accept any more (`written`), or a document lacks (`read`) */
-export const compareSchemas = (released: unknown, today: unknown, way: Way): readonly string[] => [
-  ...new Set(new SchemaComparison(released, today, way).compare(released, today, '')),
+/** Lists what the current JSON Schema no longer accepts (`written`) or no longer guarantees (`read`). */
+export const compareSchemas = (released: unknown, today: unknown, direction: Way): readonly string[] => [
+  ...new Set(new SchemaComparison(released, today, direction).compare(released, today, '')),
 ];

@@ -1,50 +1,50 @@
 import { ts } from './compiler.js';
 import { isAnything, isForeign, isNever, isOfOneKind, isParameter, isReference, isUnknown, membersOf, propertiesOf } from './type-kinds.js';
 
-/** `read`: users get such a value from us. `filled`: they make one for us. */
-type Way = 'read' | 'filled';
+/** `read` means that users get the value from us, and `filled` means that they create it for us. */
+type Direction = 'read' | 'filled';
 
-const opposite = (way: Way): Way => (way === 'read' ? 'filled' : 'read');
+const opposite = (direction: Direction): Direction => (direction === 'read' ? 'filled' : 'read');
 
-/** What users get from us and hand back, and never write themselves: a new field is no work for them. */
+/** Users get these types from us and pass them back, but never create them, so a new field breaks nothing. */
 const HANDED_BACK =
   /^(Assessment|CheckContext|Cluster|CommandKit|Contract|Document|Fault|Finding|Io|JudgedCell|Lab|LabNode|LabSpec|Observation|Responses|RunRecord|RunView|Secret|Seen|Site|Style)(_\d+)?$/;
 
 /**
- * Finds where a type of today does not do for a program that was written against the released one. More is no difference: a new field of a
- * result, a new option, a new value of a list.
+ * Finds the changes to a type that would break a program written against its released version. Additions are compatible: a new
+ * result field, a new option, or a new value in a union of literals.
  */
 export class TypeComparison {
   readonly #checker: ts.TypeChecker;
-  /** By released type, type of today and way. Types refer to themselves: a pair that is being compared is taken for equal. */
-  readonly #found = new Map<ts.Type, Map<ts.Type, Partial<Record<Way, readonly string[]>>>>();
+  /** Caches results by released type, current type and direction. Types can be recursive, so a pair in progress counts as equal. */
+  readonly #found = new Map<ts.Type, Map<ts.Type, Partial<Record<Direction, readonly string[]>>>>();
 
   constructor(checker: ts.TypeChecker) {
     this.#checker = checker;
   }
 
-  /** @returns what is gone or narrower, each with the path to it */
-  compare(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  /** Lists what was removed or narrowed, each with its path. */
+  compare(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     if (released === today) return [];
-    const others = this.#found.get(released) ?? new Map<ts.Type, Partial<Record<Way, readonly string[]>>>();
+    const others = this.#found.get(released) ?? new Map<ts.Type, Partial<Record<Direction, readonly string[]>>>();
     this.#found.set(released, others);
     const known = others.get(today) ?? {};
     others.set(today, known);
-    known[way] ??= this.#compareAnew(released, today, way, path, () => {
-      known[way] = [];
+    known[direction] ??= this.#compareAnew(released, today, direction, path, () => {
+      known[direction] = [];
     });
-    return known[way];
+    return known[direction];
   }
 
-  #compareAnew(released: ts.Type, today: ts.Type, way: Way, path: string, begin: () => void): readonly string[] {
+  #compareAnew(released: ts.Type, today: ts.Type, direction: Direction, path: string, begin: () => void): readonly string[] {
     begin();
-    if (isParameter(released) || isParameter(today)) return this.#compareParameters(released, today, way, path);
-    if (isAnything(released) || isAnything(today)) return this.#compareAnything(released, today, way, path);
-    return [...this.#comparePlain(released, today, way, path), ...this.#compareObjects(released, today, way, path)];
+    if (isParameter(released) || isParameter(today)) return this.#compareParameters(released, today, direction, path);
+    if (isAnything(released) || isAnything(today)) return this.#compareAnything(released, today, direction, path);
+    return [...this.#comparePlain(released, today, direction, path), ...this.#compareObjects(released, today, direction, path)];
   }
 
-  #compareAnything(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
-    const isNarrower = way === 'read' ? !isAnything(released) && isUnknown(today) : !isAnything(today);
+  #compareAnything(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
+    const isNarrower = direction === 'read' ? !isAnything(released) && isUnknown(today) : !isAnything(today);
     return isNarrower ? [`${path}: ${this.#show(today)} instead of ${this.#show(released)}`] : [];
   }
 
@@ -53,40 +53,44 @@ export class TypeComparison {
     return text.length > 120 ? `${text.slice(0, 117)}...` : text;
   }
 
-  /** Of a generic: what its parameter must be. Without such a bound anything does. */
-  #compareParameters(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  /** Compares the constraints of type parameters. A parameter without a constraint accepts anything. */
+  #compareParameters(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     const bound = (type: ts.Type): ts.Type | undefined => (isParameter(type) ? this.#checker.getBaseConstraintOfType(type) : type);
     const [before, now] = [bound(released), bound(today)];
     if (now === undefined || isAnything(now)) return [];
-    if (before === undefined) return way === 'filled' ? [`${path}: only ${this.#show(now)}`] : [];
-    return this.compare(before, now, way, path);
+    if (before === undefined) return direction === 'filled' ? [`${path}: only ${this.#show(now)}`] : [];
+    return this.compare(before, now, direction, path);
   }
 
-  #comparePlain(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #comparePlain(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     const before = membersOf(released).plain.filter((type) => !isNever(type));
     const now = membersOf(today).plain.filter((type) => !isNever(type));
     const fits = (type: ts.Type, into: ts.Type): boolean =>
       this.#checker.isTypeAssignableTo(type, into) || (isParameter(type) && membersOf(into).plain.some(isParameter));
-    if (way === 'filled') return before.filter((type) => !fits(type, today)).map((type) => `${path}: ${this.#show(type)} is not accepted`);
-    const strange = now.filter((type) => !fits(type, released) && !before.some((other) => isOfOneKind(type, other)));
-    return strange.map((type) => `${path}: may be ${this.#show(type)}`);
+    if (direction === 'filled')
+      return before.filter((type) => !fits(type, today)).map((type) => `${path}: ${this.#show(type)} is not accepted`);
+    const newTypes = now.filter((type) => !fits(type, released) && !before.some((other) => isOfOneKind(type, other)));
+    return newTypes.map((type) => `${path}: may be ${this.#show(type)}`);
   }
 
-  #compareObjects(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #compareObjects(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     const before = membersOf(released).objects;
     const now = membersOf(today).objects;
     if (before.length === 0) {
-      const isNew = way === 'read' && now.some((type) => !this.#checker.isTypeAssignableTo(type, released));
+      const isNew = direction === 'read' && now.some((type) => !this.#checker.isTypeAssignableTo(type, released));
       return isNew ? [`${path}: may be ${this.#show(now[0] ?? today)}`] : [];
     }
-    const kept = before.flatMap((type) => this.#compareWithBest(type, now, way, path, today));
-    if (way === 'filled') return kept;
-    // One more kind of a list of kinds is an addition. Without kinds, users meet each of them where they knew the released ones.
+    const kept = before.flatMap((type) => this.#compareWithBest(type, now, direction, path, today));
+    if (direction === 'filled') return kept;
+    // A new member of a tagged union is a compatible addition. Without tags, every current member must match a released one.
     if (before.some((type) => this.#tag(type) !== undefined)) return kept;
-    return [...kept, ...now.flatMap((type) => likest(before.map((other) => this.#compareObject(other, type, way, path))) ?? [])];
+    return [
+      ...kept,
+      ...now.flatMap((type) => closestMatch(before.map((other) => this.#compareObject(other, type, direction, path))) ?? []),
+    ];
   }
 
-  /** Members of a union are told apart by a field such as `kind`. */
+  /** Returns the discriminant of a union member, such as `kind=http`. */
   #tag(type: ts.Type): string | undefined {
     const tags = propertiesOf(this.#checker, type).flatMap((property) => {
       const value = this.#checker.getTypeOfSymbol(property);
@@ -95,64 +99,72 @@ export class TypeComparison {
     return tags.length === 0 ? undefined : tags.sort().join();
   }
 
-  #compareWithBest(released: ts.Type, candidates: readonly ts.Type[], way: Way, path: string, today: ts.Type): readonly string[] {
+  #compareWithBest(
+    released: ts.Type,
+    candidates: readonly ts.Type[],
+    direction: Direction,
+    path: string,
+    today: ts.Type,
+  ): readonly string[] {
     const tag = this.#tag(released);
-    // Without a tag, what users fill in goes to the member that has all of its fields.
+    // Without a tag, a value that users create is matched to the member that has all of its fields.
     const hasFields = (type: ts.Type): boolean =>
       propertiesOf(this.#checker, released).every(({ name }) => type.getProperty(name) !== undefined);
-    const alike = candidates.filter((type) => (tag === undefined ? way === 'filled' && hasFields(type) : this.#tag(type) === tag));
+    const alike = candidates.filter((type) => (tag === undefined ? direction === 'filled' && hasFields(type) : this.#tag(type) === tag));
     const results = (alike.length > 0 ? alike : candidates).map((type) =>
-      this.#compareObject(released, type, way, tag === undefined || candidates.length === 1 ? path : `${path}(${tag})`),
+      this.#compareObject(released, type, direction, tag === undefined || candidates.length === 1 ? path : `${path}(${tag})`),
     );
-    const best = likest(results);
+    const best = closestMatch(results);
     if (best !== undefined) return best;
     return this.#checker.isTypeAssignableTo(released, today)
       ? []
-      : [`${path}: ${way === 'read' ? 'never' : 'does not accept'} ${this.#show(released)}`];
+      : [`${path}: ${direction === 'read' ? 'never' : 'does not accept'} ${this.#show(released)}`];
   }
 
-  #compareObject(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #compareObject(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     if (released === today) return [];
     const name = (released.aliasSymbol ?? released.symbol)?.name ?? '';
-    if (way === 'filled' && HANDED_BACK.test(name)) return this.compare(released, today, 'read', path);
+    if (direction === 'filled' && HANDED_BACK.test(name)) return this.compare(released, today, 'read', path);
     if (released.symbol !== undefined && released.symbol === today.symbol && isForeign(released))
-      return this.#compareArguments(released, today, way, path);
+      return this.#compareArguments(released, today, direction, path);
     if (isForeign(released) || isForeign(today)) {
-      const fits = way === 'read' ? this.#checker.isTypeAssignableTo(today, released) : this.#checker.isTypeAssignableTo(released, today);
+      const fits =
+        direction === 'read' ? this.#checker.isTypeAssignableTo(today, released) : this.#checker.isTypeAssignableTo(released, today);
       return fits ? [] : [`${path}: ${this.#show(today)} instead of ${this.#show(released)}`];
     }
     return [
-      ...this.#compareProperties(released, today, way, path),
-      ...this.#compareCalls(released, today, way, path, ts.SignatureKind.Call),
-      ...this.#compareCalls(released, today, way, path, ts.SignatureKind.Construct),
-      ...this.#compareIndexes(released, today, way, path),
+      ...this.#compareProperties(released, today, direction, path),
+      ...this.#compareCalls(released, today, direction, path, ts.SignatureKind.Call),
+      ...this.#compareCalls(released, today, direction, path, ts.SignatureKind.Construct),
+      ...this.#compareIndexes(released, today, direction, path),
     ];
   }
 
-  #compareArguments(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #compareArguments(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     const argumentsOf = (type: ts.Type): readonly ts.Type[] =>
       isReference(type) ? this.#checker.getTypeArguments(type) : (type.aliasTypeArguments ?? []);
     const now = argumentsOf(today);
-    // What a generator is resumed with goes the other way.
-    const wayOf = (index: number): Way => (index === 2 && /Generator$/.test(released.symbol.name) ? opposite(way) : way);
+    // The value that a generator is resumed with flows in the opposite direction.
+    const directionOf = (index: number): Direction =>
+      index === 2 && /Generator$/.test(released.symbol.name) ? opposite(direction) : direction;
     return argumentsOf(released).flatMap((type, index) => {
       const other = now[index];
-      return other === undefined ? [] : this.compare(type, other, wayOf(index), `${path}<${index}>`);
+      return other === undefined ? [] : this.compare(type, other, directionOf(index), `${path}<${index}>`);
     });
   }
 
-  #compareProperties(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #compareProperties(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     const before = propertiesOf(this.#checker, released);
     const now = new Map(propertiesOf(this.#checker, today).map((property) => [property.name, property]));
     const hasAny = this.#checker.getIndexInfosOfType(today).length > 0;
     const kept = before.flatMap((property) => {
       const other = now.get(property.name);
-      const at = `${path}.${property.name.replace(/^__@(\w+)@\d+$/, '[$1]')}`;
-      if (other === undefined) return hasAny ? [] : [`${at} is gone`];
-      if (way === 'filled' && isOptional(property) && !isOptional(other)) return [`${at} is required`];
-      return this.compare(this.#checker.getTypeOfSymbol(property), this.#checker.getTypeOfSymbol(other), way, at);
+      const propertyPath = `${path}.${property.name.replace(/^__@(\w+)@\d+$/, '[$1]')}`;
+      if (other === undefined) return hasAny ? [] : [`${propertyPath} is gone`];
+      if (direction === 'filled' && isOptional(property) && !isOptional(other)) return [`${propertyPath} is required`];
+      return this.compare(this.#checker.getTypeOfSymbol(property), this.#checker.getTypeOfSymbol(other), direction, propertyPath);
     });
-    if (way === 'read') return kept;
+    if (direction === 'read') return kept;
     const known = new Set(before.map(({ name }) => name));
     return [
       ...kept,
@@ -160,36 +172,37 @@ export class TypeComparison {
     ];
   }
 
-  #compareIndexes(released: ts.Type, today: ts.Type, way: Way, path: string): readonly string[] {
+  #compareIndexes(released: ts.Type, today: ts.Type, direction: Direction, path: string): readonly string[] {
     return this.#checker.getIndexInfosOfType(released).flatMap(({ keyType, type }) => {
       const other = this.#checker.getIndexInfoOfType(
         today,
         keyType === this.#checker.getNumberType() ? ts.IndexKind.Number : ts.IndexKind.String,
       );
-      return other === undefined ? [`${path}[...] is gone`] : this.compare(type, other.type, way, `${path}[...]`);
+      return other === undefined ? [`${path}[...] is gone`] : this.compare(type, other.type, direction, `${path}[...]`);
     });
   }
 
-  #compareCalls(released: ts.Type, today: ts.Type, way: Way, path: string, kind: ts.SignatureKind): readonly string[] {
+  #compareCalls(released: ts.Type, today: ts.Type, direction: Direction, path: string, kind: ts.SignatureKind): readonly string[] {
     const now = this.#checker.getSignaturesOfType(today, kind);
     return this.#checker.getSignaturesOfType(released, kind).flatMap((signature) => {
       const before = this.#parametersOf(signature);
-      // What may be left out can be given by an overload of its own.
+      // An optional parameter may now be covered by a separate overload.
       const least = before.filter(({ isRequired }) => isRequired).length;
-      const counts = way === 'read' ? before.map((_, index) => index + 1).filter((count) => count > least) : [];
-      return [way === 'read' ? least : before.length, ...counts].flatMap(
-        (count) => likest(now.map((other) => this.#compareCall(signature, count, other, way, path))) ?? [`${path} cannot be called`],
+      const counts = direction === 'read' ? before.map((_, index) => index + 1).filter((count) => count > least) : [];
+      return [direction === 'read' ? least : before.length, ...counts].flatMap(
+        (count) =>
+          closestMatch(now.map((other) => this.#compareCall(signature, count, other, direction, path))) ?? [`${path} cannot be called`],
       );
     });
   }
 
-  /** @param count how many arguments of the released call are looked at */
-  #compareCall(released: ts.Signature, count: number, today: ts.Signature, way: Way, path: string): readonly string[] {
+  /** @param count the number of arguments of the released signature to compare */
+  #compareCall(released: ts.Signature, count: number, today: ts.Signature, direction: Direction, path: string): readonly string[] {
     const before = this.#parametersOf(released).slice(0, count);
     const now = this.#parametersOf(today);
     const required = (list: readonly Parameter[]): number => list.filter(({ isRequired }) => isRequired).length;
     const counts =
-      way === 'read'
+      direction === 'read'
         ? [
             ...(required(now) > count ? [`${path}() needs ${required(now)} arguments`] : []),
             ...(!takes(now, count) ? [`${path}() takes ${now.length} arguments`] : []),
@@ -199,23 +212,24 @@ export class TypeComparison {
           : [`${path}() is given ${now.length} arguments`];
     const parameters = before.flatMap(({ name, type }, index) => {
       const other = now[index] ?? now.findLast(({ isRest }) => isRest);
-      return other === undefined ? [] : this.compare(type, other.type, opposite(way), `${path}(${name})`);
+      return other === undefined ? [] : this.compare(type, other.type, opposite(direction), `${path}(${name})`);
     });
-    return [...counts, ...parameters, ...this.compare(released.getReturnType(), today.getReturnType(), way, `${path}()`)];
+    return [...counts, ...parameters, ...this.compare(released.getReturnType(), today.getReturnType(), direction, `${path}()`)];
   }
 
   #parametersOf(signature: ts.Signature): readonly Parameter[] {
     return signature.parameters.map((parameter) => {
       const declaration = parameter.valueDeclaration;
       const isRest = declaration !== undefined && ts.isParameter(declaration) && declaration.dotDotDotToken !== undefined;
-      const isGiven = declaration !== undefined && ts.isParameter(declaration) && this.#checker.isOptionalParameter(declaration);
+      const isOptionalParameter =
+        declaration !== undefined && ts.isParameter(declaration) && this.#checker.isOptionalParameter(declaration);
       const type = this.#checker.getTypeOfSymbol(parameter);
       const element = isRest ? this.#checker.getIndexTypeOfType(type, ts.IndexKind.Number) : undefined;
       return {
         name: parameter.name,
-        type: element ?? (isGiven ? this.#checker.getNonNullableType(type) : type),
+        type: element ?? (isOptionalParameter ? this.#checker.getNonNullableType(type) : type),
         isRest,
-        isRequired: !isRest && !isGiven,
+        isRequired: !isRest && !isOptionalParameter,
       };
     });
   }
@@ -233,9 +247,9 @@ const takes = (parameters: readonly Parameter[], count: number): boolean =>
 
 const isOptional = (property: ts.Symbol): boolean => (property.flags & ts.SymbolFlags.Optional) !== 0;
 
-/** How deep in a type a difference is. */
+/** Returns how deeply a difference is nested in its type. */
 const depthOf = (difference: string): number => difference.split(' ')[0]?.match(/[.(<[]/g)?.length ?? 0;
 
-/** Of several that a type may correspond to, the one that is most like it: what differs at its surface is something else. */
-const likest = (results: readonly (readonly string[])[]): readonly string[] | undefined =>
+/** Picks the result of the most similar candidate type. A difference near the top level suggests an unrelated type. */
+const closestMatch = (results: readonly (readonly string[])[]): readonly string[] | undefined =>
   results.toSorted((one, other) => Math.min(...other.map(depthOf)) - Math.min(...one.map(depthOf)) || one.length - other.length)[0];

@@ -1,2 +1,2 @@
-// TypeScript 7 has no interface for programs. API Extractor, which stores the surfaces, comes with a version that has one.
+// TypeScript 7 has no compiler API. API Extractor, which stores the public types, bundles a version that has one.
 export { default as ts } from '../../../../node_modules/@microsoft/api-extractor/node_modules/typescript/lib/typescript.js';

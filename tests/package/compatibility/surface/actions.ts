@@ -16,7 +16,7 @@ const workflow = z.object({
   }),
 });
 
-/** What others call from their workflows, by the path that they name: inputs, secrets and outputs. */
+/** The inputs, secrets and outputs of a GitHub action or reusable workflow. */
 export interface Action {
   readonly inputs: Readonly<
     Record<string, { readonly required?: boolean | undefined; readonly type?: string | undefined; readonly default?: unknown }>

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What a package lets others import: `checks` of aisbf-check is `aisbf-check/checks`, `index` the package itself. */
+/** An entry point of a package. For aisbf-check, `checks` is `aisbf-check/checks` and `index` is the package itself. */
 export interface Entry {
   readonly name: string;
   readonly types: string;
@@ -38,7 +38,7 @@ function packageIn(folder: string): Package {
   return { name, folder, entries, programs };
 }
 
-/** The packages of a built checkout. Early ones are a single package, at the root. */
+/** Returns the packages of a built checkout. Early commits have a single package at the root. */
 export function packagesOf(checkout: string): readonly Package[] {
   const folder = join(checkout, 'packages');
   if (!existsSync(folder)) return [packageIn(checkout)];
@@ -47,7 +47,7 @@ export function packagesOf(checkout: string): readonly Package[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The program `aisbf-check` of a checkout. */
+/** Returns the path of the `aisbf-check` executable in a checkout. */
 export function programOf(checkout: string): string {
   const file = packagesOf(checkout).flatMap(({ programs }) => programs['aisbf-check'] ?? [])[0];
   if (file === undefined)

@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 /** One command as its help shows it. */
 export interface Command {
   readonly usage: string;
-  /** By its term, such as `-o, --output <form>`: the values that it accepts, empty if it takes any. */
+  /** Maps each option, such as `-o, --output <form>`, to the values that it accepts. An empty list means any value. */
   readonly options: Readonly<Record<string, readonly string[]>>;
 }
 
 const help = (program: string, words: readonly string[]): string =>
   execFileSync(process.execPath, [program, ...words, '--help'], { encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } });
 
-/** The rows below the headings that begin with a word: a term, and its description in one line. */
+/** Parses the rows of the help sections whose title begins with `heading`, as pairs of term and description. */
 function rowsOf(text: string, heading: string): readonly (readonly [string, string])[] {
   const block = text
     .split(new RegExp(`\n${heading}(?: [a-z ]+)?:\n`))
@@ -27,7 +27,7 @@ function rowsOf(text: string, heading: string): readonly (readonly [string, stri
 const choicesOf = (description: string): readonly string[] =>
   [...(/\(choices: ([^)]*?)(, default: [^)]*)?\)/.exec(description)?.[1] ?? '').matchAll(/"([^"]*)"/g)].map(([, value = '']) => value);
 
-/** A program's commands with their options, by their words: `contract verify`. */
+/** Returns a program's commands with their options, keyed by the full command name, such as `aisbf-check contract verify`. */
 export function commandsOf(program: string, words: readonly string[] = []): Readonly<Record<string, Command>> {
   const text = help(program, words);
   const usage = /^Usage: ([\s\S]*?)\n\n/.exec(text)?.[1]?.replace(/\s+/g, ' ') ?? '';
@@ -41,6 +41,6 @@ export function commandsOf(program: string, words: readonly string[] = []): Read
   );
 }
 
-/** The faults that the lab knows, with their targets, from the help of `lab`. */
+/** Reads the lab's faults and their targets from the help of `lab`. */
 export const faultsOf = (program: string): readonly string[] =>
   rowsOf(help(program, ['lab']), 'Faults').map(([term]) => term.split(' ')[0] ?? '');

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Commands that end before anything is sent. What a judged run ends with stands beside each stored record. */
+/** These commands exit before they send a request. The exit codes of complete runs are stored beside each record. */
 const COMMANDS = [
   'diagnose --no-such-option',
   'diagnose --cluster missing.yaml',
@@ -18,7 +18,7 @@ const COMMANDS = [
 
 const NODE = 'nodes: [{ id: n1, url: "http://127.0.0.1:9" }]\n';
 
-/** Exit codes of `aisbf-check`, by the words after it. */
+/** Returns the exit codes of `aisbf-check`, keyed by its arguments. */
 export function exitCodesOf(program: string): Readonly<Record<string, number | null>> {
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-exit-codes-'));
   try {

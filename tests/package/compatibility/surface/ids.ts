@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { packagesOf, programOf } from './checkout.js';
 import { faultsOf } from './commands.js';
 
-/** What people write into waivers, filters, dashboards and tickets. */
+/** The ids that users put into waivers, filters, dashboards and tickets. */
 export interface Ids {
   readonly checks: readonly string[];
   readonly findings: readonly string[];

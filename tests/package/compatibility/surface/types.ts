@@ -14,7 +14,7 @@ const COMPILER = {
   types: ['node'],
 };
 
-/** As a module of declarations: without the report's frame and comments. */
+/** Converts an API Extractor report into a declaration file, without the Markdown frame and the comments. */
 function declarationsOf(report: string): string {
   const code = /```ts\n([\s\S]*?)\n```/.exec(report)?.[1] ?? '';
   return code
@@ -27,8 +27,8 @@ function declarationsOf(report: string): string {
 }
 
 /**
- * Every type that a package exports, with the types that those need, in one text: a namespace lists what each entry exports.
- * @param checkout where the packages' own dependencies are
+ * Returns one declaration file with all exported types of a package and the types that they need. Each entry point is a namespace.
+ * @param checkout the folder that holds the packages' dependencies
  */
 export function typesOf({ name, entries }: Package, checkout: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-surface-'));

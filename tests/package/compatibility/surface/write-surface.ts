@@ -10,7 +10,7 @@ import { typesOf } from './types.js';
 
 const yaml = (value: unknown): string => stringify(value, { lineWidth: 140, flowCollectionPadding: false, aliasDuplicateObjects: false });
 
-/** Writes all that others can rely on in a built checkout, as text that a person can read in a diff. */
+/** Writes the public interface of a built checkout as text files that are readable in a diff. */
 export function writeSurface(checkout: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   const write = (name: string, text: string): void => {
@@ -18,9 +18,9 @@ export function writeSurface(checkout: string, folder: string): void {
     writeFileSync(join(folder, name), text);
   };
   const packages = packagesOf(checkout);
-  for (const one of packages) {
-    write(`types/${one.name}.d.ts`, typesOf(one, checkout));
-    const schemas = join(one.folder, 'schema');
+  for (const pkg of packages) {
+    write(`types/${pkg.name}.d.ts`, typesOf(pkg, checkout));
+    const schemas = join(pkg.folder, 'schema');
     if (existsSync(schemas)) for (const name of readdirSync(schemas)) cpSync(join(schemas, name), join(folder, 'schemas', name));
   }
   write(

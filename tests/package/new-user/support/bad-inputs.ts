@@ -1,6 +1,6 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files use this syntax for variables
 
-/** A mistake as a new user makes it. Nothing listens on these addresses: each must be found before any request. */
+/** A typical mistake of a new user. Nothing listens on these addresses, so each mistake must be detected before any request. */
 export interface BadInput {
   readonly name: string;
   readonly files?: Readonly<Record<string, string>>;

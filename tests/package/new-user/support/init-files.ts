@@ -38,7 +38,7 @@ const DOWN_AND_SMALL = { exitCode: 1, found: ['node-unreachable aisbf-1', SMALL]
 const UNSEEN = { exitCode: 0, found: [SMALL] } as const;
 const SQLITE = { exitCode: 1, found: ['node-on-another-database aisbf-3'] } as const;
 
-/** Reading only, keys under a strange prefix are seen; that they are a node's shows where a chat may be spent on it. */
+/** A read-only run sees only keys under an unknown prefix. It takes a chat request to attribute them to a node. */
 const OTHER_PREFIX = {
   reading: { exitCode: 0, found: ['stray-keys redis'] },
   allowed: { exitCode: 1, found: ['node-uses-another-cache aisbf-2'] },

@@ -10,15 +10,15 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** An empty project of somebody else's that has the packed tarball installed, and nothing of this repository. */
+/** An empty user project that has the packed tarballs installed and no access to this repository. */
 export interface Project extends AsyncDisposable {
-  /** A new folder below the project with these files, and no cluster file unless one is given. */
+  /** Creates a subfolder of the project that contains only these files. */
   folder(name: string, files?: Readonly<Record<string, string>>): Promise<string>;
-  /** Runs the installed command. Only the variables given, `PATH` and `HOME` reach it. */
+  /** Runs the installed command with only the given variables, `PATH` and `HOME`. */
   run(cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
-  /** The installed command, for whoever runs it by other means. */
+  /** The path of the installed command, for tests that start it themselves. */
   readonly command: string;
-  /** Runs another command that came with the package. */
+  /** Runs another installed executable. */
   tool(name: string, cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
   /** Runs a script of the project. */
   node(cwd: string, words: readonly string[], env?: Readonly<Record<string, string>>): Promise<Ended>;
@@ -30,14 +30,14 @@ export async function installTarball(): Promise<Project> {
   const tarballs = await packInto(project);
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'module' }));
   await install(project, ...Object.values(tarballs), ...VITEST);
-  const ended = async (
+  const runIsolated = async (
     command: string,
     cwd: string,
     words: readonly string[],
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> => {
-    const only = { PATH: process.env['PATH'] ?? '', HOME: project, NO_COLOR: '1', ...env };
-    const { exitCode, stdout, stderr } = await execa(command, words, { cwd, env: only, extendEnv: false, reject: false });
+    const isolatedEnv = { PATH: process.env['PATH'] ?? '', HOME: project, NO_COLOR: '1', ...env };
+    const { exitCode, stdout, stderr } = await execa(command, words, { cwd, env: isolatedEnv, extendEnv: false, reject: false });
     return { exitCode, stdout, stderr };
   };
   const binary = (name: string) => join(project, 'node_modules', '.bin', name);
@@ -52,9 +52,9 @@ export async function installTarball(): Promise<Project> {
       return folder;
     },
     command: binary('aisbf-check'),
-    run: (cwd, words, env) => ended(binary('aisbf-check'), cwd, words, env),
-    tool: (name, cwd, words, env) => ended(binary(name), cwd, words, env),
-    node: (cwd, words, env) => ended(process.execPath, cwd, words, env),
+    run: (cwd, words, env) => runIsolated(binary('aisbf-check'), cwd, words, env),
+    tool: (name, cwd, words, env) => runIsolated(binary(name), cwd, words, env),
+    node: (cwd, words, env) => runIsolated(process.execPath, cwd, words, env),
     async [Symbol.asyncDispose]() {
       await rm(project, { recursive: true, force: true });
     },

@@ -1,11 +1,11 @@
 import type { Lab } from '../../../../packages/lab/src/lab.js';
 import type { Project } from './project.js';
 
-/** What every journey starts from. The lab stands for a cluster; journeys take addresses and tokens from it, never its cluster file. */
+/** The fixtures that all journeys share. Journeys take addresses and tokens from the lab, but never its cluster file. */
 export interface World {
   readonly project: Project;
   readonly lab: Lab;
 }
 
-/** The world exists only while tests run, so journeys get it by a call. */
+/** The fixtures exist only while tests run, so journeys get them through a function. */
 export type GetWorld = () => World;
