@@ -25,7 +25,7 @@ test.each([
   ['redis: { url: redis://cache.test }', ['redis.url is set in aisbf-check.yaml:2']],
   ['redis:\n  maxTtlSeconds: 60\n  url: redis://cache.test', ['redis.url is set in aisbf-check.yaml:4']],
   ['entry: { url: http://balancer.test }', []],
-])('only an address that is declared and in doubt is located: %j', async (text, expected) => {
+])('prints the line of an address only if it is declared and a finding questions it: %j', async (text, expected) => {
   await using place = await aWorkspace();
   const cluster = await loadCluster(join(place.folder, await place.write('aisbf-check.yaml', `nodes: [http://n1.test]\n${text}\n`)), {});
   expect(await addressLines([{ firstCheck: 'Compare redis.url.', waived: null }], cluster, { env: {}, cwd: place.folder })).toEqual(

@@ -16,12 +16,12 @@ let green: Lab;
 let place: Workspace;
 
 const ENDPOINT_SECRET = 'hunter2-in-endpoint';
-/** One check that reads keeps these tests short. The comparison does not depend on the selection. */
+/** Running one read-only check keeps these tests short. The comparison does not depend on the selection. */
 const ONE_CHECK = ['--check', 'migration-level'];
 /** These checks of an ordinary run send the requests that a comparison reads. */
 const RECORDED_CHECKS = 'same-inventory,identities,database-state,shared-database,redis-health';
 
-/** The lab's cluster file under that name, with variables and node ids of its own. */
+/** Returns the lab's cluster file with the given cluster name, and with distinct variables and node ids. */
 function fileOf(lab: Lab, name: string, changes: Partial<ClusterDocument> = {}): string {
   const document = lab.internals.cluster.current();
   const nodes = document.nodes.map((node, index) => ({ ...node, id: `${name}-${index + 1}` }));
@@ -106,7 +106,7 @@ test('the reference is only read, also through a shared balancer and as a neighb
   expect(document.comparison?.notes).toHaveLength(2);
 });
 
-test('a reference that does not respond is inconclusive, and the candidate itself is no reference', async () => {
+test('an unreachable reference is inconclusive, and the candidate is rejected as its own reference', async () => {
   await blue.staging.stop();
   await place.write('gone.yaml', `name: gone\nnodes: ["${blue.staging.url}"]\n`);
   const { exitCode, stdout, document } = await gate('green.yaml', 'gone.yaml', ...ONE_CHECK);
@@ -149,7 +149,7 @@ function changedSetup(setup: NodeSetup): NodeSetup {
   return { ...setup, rotations: swapped, providers, autoselects, aisbf: { ...setup.aisbf, auth: { ...setup.aisbf.auth, enabled: false } } };
 }
 
-test('each kind of change fails and is named in every report; the printed lines accept it', async () => {
+test('each kind of difference fails the gate and appears in every report, and the printed lines accept it', async () => {
   for (const node of green.nodes) {
     node.setup.put('changed', changedSetup);
     await node.restart();

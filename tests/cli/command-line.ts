@@ -13,21 +13,21 @@ export interface Ran {
   readonly stderr: string;
 }
 
-/** An empty folder to run commands in, gone when it is disposed of. */
+/** A temporary folder to run commands in. Disposing of it deletes the folder. */
 export interface Workspace extends AsyncDisposable {
   readonly folder: string;
   write(name: string, text: string): Promise<string>;
   /** Runs the built command line as a child process. */
   run(...words: readonly string[]): Promise<Ran>;
-  /** The same with more in its environment. */
+  /** Runs the command line with additional environment variables. */
   runWith(env: Readonly<Record<string, string>>, ...words: readonly string[]): Promise<Ran>;
 }
 
 export async function aWorkspace(): Promise<Workspace> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-cli-'));
   const env = { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN };
-  const runWith: Workspace['runWith'] = async (more, ...words) => {
-    const options = { cwd: folder, env: { ...env, ...more }, extendEnv: false, reject: false };
+  const runWith: Workspace['runWith'] = async (extraEnv, ...words) => {
+    const options = { cwd: folder, env: { ...env, ...extraEnv }, extendEnv: false, reject: false };
     const { exitCode, stdout, stderr } = await execa(process.execPath, [tool, ...words], options);
     return { exitCode, stdout: String(stdout), stderr: String(stderr) };
   };

@@ -12,7 +12,7 @@ identities: [{ id: ops, kind: global, token: "\${NOT_SET}" }]
 routes: [{ id: chat-default, model: p/m, identities: [ops] }]
 `;
 
-/** What a real bash offers for each line, with the cursor at its end; words are separated by `|`. */
+/** Returns the completions that a real bash offers at the end of each line. `|` separates the words of a line. */
 async function offered(folder: string, lines: readonly string[]): Promise<readonly (readonly string[])[]> {
   const script = `eval "$(aisbf-check completion bash)"
 complete -p aisbf-check >&2
@@ -57,17 +57,17 @@ test('bash completes commands, options, check ids and names of the cluster file,
   expect(others.slice(0, -1)).toEqual(Object.values(EXPECTED));
 }, 120_000);
 
-test.each(['zsh', 'fish'])('%s reads its script', async (shell) => {
+test.each(['zsh', 'fish'])('prints a completion script that %s can parse', async (shell) => {
   await using place = await aWorkspace();
   const { stdout, exitCode } = await place.run('completion', shell);
   expect(exitCode).toBe(0);
   expect(stdout).toContain('aisbf-check complete -- ');
   const { failed, stderr, code } = await execa(shell, ['-n'], { input: stdout, reject: false });
-  // Where the shell is not installed its syntax cannot be looked at.
+  // The syntax can only be checked if the shell is installed.
   if (code !== 'ENOENT') expect({ failed, stderr }).toEqual({ failed: false, stderr: '' });
 });
 
-test('another shell is refused', async () => {
+test('rejects an unsupported shell', async () => {
   await using place = await aWorkspace();
   expect(await place.run('completion', 'csh')).toMatchObject({
     exitCode: 64,

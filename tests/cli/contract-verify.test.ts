@@ -28,15 +28,15 @@ const plain =
 const verify = (place: Workspace, url: string, ...words: readonly string[]) =>
   place.run('contract', 'verify', '--url', url, '--token', TINY_TOKEN, ...words);
 
-describe('where nothing can be compared, contract verify says why in one line, compares nothing and ends with 2', () => {
+describe('contract verify prints a one-line reason and exits 2 if it cannot compare', () => {
   test.each([
-    ['a token that it does not know', plain(403, '{"error":"Invalid authentication token"}'), 'it does not know the token: 403'],
+    ['an unknown token', plain(403, '{"error":"Invalid authentication token"}'), 'it does not know the token: 403'],
     ["a user's token", plain(403, '{"error":"User tokens cannot access global endpoints."}'), 'give it as --user-token'],
     ['a proxy that drops the header', plain(401, '{"error":"Missing or invalid Authorization header."}'), 'did not reach it'],
     ['a redirect', plain(301, '', { location: 'https://elsewhere.test/health' }), 'it redirects: 301 to https://elsewhere.test/health'],
-    ['a gateway with nothing behind it', plain(502, HTML), 'a gateway responds instead: 502 <html> <head>'],
+    ['a gateway without an upstream', plain(502, HTML), 'a gateway responds instead: 502 <html> <head>'],
     ['a web server', plain(200, '<html>Welcome to nginx!</html>'), 'the server is not an AISBF node: 200 <html>Welcome'],
-    ['its web page for 404', plain(404, '<html>not found</html>'), 'the server is not an AISBF node: 404'],
+    ['the 404 page of a web server', plain(404, '<html>not found</html>'), 'the server is not an AISBF node: 404'],
   ] as const)('%s', async (_what, answer, said) => {
     await using place = await aWorkspace();
     const address = await listening(createServer(answer));
@@ -44,12 +44,12 @@ describe('where nothing can be compared, contract verify says why in one line, c
     expect(ran).toMatchObject({ exitCode: 2, stdout: '' });
     expect(ran.stderr).toMatch(/^Failed to verify http:.*\. Please .*\.\n?$/);
     expect(ran.stderr).toContain(said);
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what must not come through
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the output must not contain these characters
     expect(ran.stderr).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
     expect(ran.stderr).not.toContain(TINY_TOKEN);
   });
 
-  test('as a document too', async () => {
+  test('the JSON document has the reason too', async () => {
     await using place = await aWorkspace();
     const address = await listening(createServer(plain(502, HTML)));
     const { stdout, exitCode } = await verify(place, `http://${address}`, '--json');
@@ -57,19 +57,19 @@ describe('where nothing can be compared, contract verify says why in one line, c
     expect(exitCode).toBe(2);
   });
 
-  test('a port that nothing listens on', async () => {
+  test('a closed port', async () => {
     await using place = await aWorkspace();
     const ran = await verify(place, CLOSED_URL);
     expect(ran).toMatchObject({ exitCode: 2, stdout: '' });
     expect(ran.stderr).toMatch(/nothing listens there \(.*ECONNREFUSED.*\)\. Please/);
   });
 
-  test('a host that is none', async () => {
+  test('an unknown host', async () => {
     await using place = await aWorkspace();
     expect((await verify(place, 'http://no-such-host.invalid')).stderr).toMatch(/no such host|this machine could not send the request/);
   });
 
-  test('https where there is no TLS', async () => {
+  test('an https URL of a server without TLS', async () => {
     await using place = await aWorkspace();
     const address = await listening(createServer(plain(200, '')));
     const ran = await verify(place, `https://${address}`);
@@ -80,14 +80,14 @@ describe('where nothing can be compared, contract verify says why in one line, c
     });
   });
 
-  test('http where there is TLS', async () => {
+  test('an http URL of a server with TLS', async () => {
     await using place = await aWorkspace();
     const { cert, key } = certificateFor('127.0.0.1', 1);
     const address = await listening(createTlsServer({ cert, key }, plain(200, '')));
     expect((await verify(place, `http://${address}`)).stderr).toContain('whether it requires https://');
   });
 
-  test('a certificate that nobody vouches for, one for another name, one that is too old', async () => {
+  test('a certificate that is untrusted, is for another name, or has expired', async () => {
     await using place = await aWorkspace();
     for (const [name, age, said] of [
       ['127.0.0.1', 1, 'not trusted here'],
@@ -103,17 +103,17 @@ describe('where nothing can be compared, contract verify says why in one line, c
   });
 });
 
-test('a certificate whose authority is named is trusted', async () => {
+test('trusts a certificate whose authority is given with --ca', async () => {
   await using place = await aWorkspace();
   const { cert, key } = certificateFor('127.0.0.1', 1);
   const address = await listening(createTlsServer({ cert, key }, plain(200, '{"status":"ok"}')));
   const ran = await verify(place, `https://${address}`, '--ca', await place.write('ca.pem', cert));
-  // It says the same to everything: no node, but one that lets in.
+  // The server gives the same response to every request: it accepts the token, but it is not a node.
   expect(ran).toMatchObject({ exitCode: 1, stderr: '' });
   expect(ran.stdout).toMatch(/behaves like no release that is known/);
 });
 
-test('a node that has little in common with any release is like none, and says so in few lines', async () => {
+test('a node that differs widely from every release matches none, and the report stays short', async () => {
   await using place = await aWorkspace();
   const address = await listening(createServer(plain(404, `{"detail":"${'nothing '.repeat(1000)}"}`)));
   const ran = await verify(place, `http://${address}`);
@@ -122,7 +122,7 @@ test('a node that has little in common with any release is like none, and says s
   expect(Math.max(...ran.stdout.split('\n').map((line) => line.length))).toBeLessThan(400);
 });
 
-test('a node that stops answering is not asked to the end', async () => {
+test('stops sending requests to a node that stops responding', async () => {
   await using place = await aWorkspace();
   let asked = 0;
   const address = await listening(
@@ -140,7 +140,7 @@ test('a node that stops answering is not asked to the end', async () => {
   expect(exitCode).not.toBe(0);
 });
 
-test('a node that limits its clients is not blamed for it', async () => {
+test('does not count rate-limited requests as differences', async () => {
   await using place = await aWorkspace();
   let asked = 0;
   const limited = plain(429, '{"error":"Too many requests","retry_after":9}');
@@ -155,7 +155,7 @@ test('a node that limits its clients is not blamed for it', async () => {
   expect(ran.stdout).toContain('it showed nothing to compare');
 });
 
-describe('wrong usage ends with 64 before anything is asked', () => {
+describe('a usage error exits 64 before any request is sent', () => {
   test.each([
     [['--url', 'http://me:secret@127.0.0.1:9'], 'holds a login'],
     [['--url', 'http://127.0.0.1:9/?a=b'], 'a query'],
@@ -173,13 +173,13 @@ describe('wrong usage ends with 64 before anything is asked', () => {
     ['', '$TOKEN is empty'],
     ['two words', 'no header can carry'],
     ['ends in a line break\n', 'no header can carry'],
-  ])('a token %j', async (value, said) => {
+  ])('the token %j', async (value, said) => {
     await using place = await aWorkspace();
     const ran = await place.runWith({ TOKEN: value }, 'contract', 'verify', '--url', 'http://127.0.0.1:9', '--token', '$' + '{TOKEN}');
     expect(ran).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining(said) });
   });
 
-  test('no address, no token', async () => {
+  test('a missing --url or --token', async () => {
     await using place = await aWorkspace();
     await using node = await startTinyNode();
     expect(await place.run('contract', 'verify', '--url', node.url)).toMatchObject({

@@ -36,7 +36,7 @@ const told = async (): Promise<readonly Complaint[]> => (await examined()).filte
 const schema = (): string => lab.spec.environments.production.schema;
 const by = (all: readonly Complaint[], title: string): Complaint | undefined => all.find((one) => one.title === title);
 
-test('accounts with the documented grants are fine, and the canary writes no row', { timeout: 120_000 }, async () => {
+test('accepts accounts with the documented grants, and the canary test leaves no row', { timeout: 120_000 }, async () => {
   await makeAccounts(lab);
   const before = await lab.mysql.root(`SELECT COUNT(*) AS n FROM ${schema()}.user_api_tokens`);
   expect(await told()).toMatchObject(STORES.map((title) => ({ title, state: 'ok' })));
@@ -68,7 +68,7 @@ test.each([
   const all = await told();
   expect(by(all, title)).toMatchObject({ state: 'problem', detail: expect.stringContaining(words) });
   expect(by(all, title)?.copy?.some((one) => line.test(one))).toBe(true);
-  // What it says is what helps.
+  // The statements that doctor suggests must fix the problem.
   await lab.mysql.script((by(all, title)?.copy ?? []).join('\n'));
   expect(by(await told(), title)).toMatchObject({ state: 'ok' });
 });
@@ -82,7 +82,7 @@ test.each(['-scan', '-ttl', '-time'])('redis-commands: %s', { timeout: 120_000 }
   expect(by(await told(), 'redis-commands')).toMatchObject({ state: 'ok' });
 });
 
-test('credentials that are rejected are told as such, once for each account', { timeout: 120_000 }, async () => {
+test('reports rejected credentials only for the account that they belong to', { timeout: 120_000 }, async () => {
   await makeAccounts(lab);
   await lab.mysql.root(`ALTER USER ${READER} IDENTIFIED BY 'changed'`);
   const all = await told();
@@ -91,14 +91,14 @@ test('credentials that are rejected are told as such, once for each account', { 
   expect(by(all, 'mysql-canary')).toMatchObject({ state: 'ok' });
 });
 
-test('the lines to copy are those of the page', () => {
+test('the suggested grants match docs/grants.md', () => {
   const page = readFileSync(new URL('../../docs/grants.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
   const contract = contractFor('aisbf-0.99', '0.99.87');
   const reader = [...readGrants(contract, 'aisbf', 'check_reader'), trafficGrant('aisbf', 'check_reader')];
   for (const line of [...reader, ...writeGrants('aisbf', 'check_writer')]) expect(page).toContain(line);
 });
 
-test('routes with recent traffic and no spec are listed, and without the grant there is only a hint', { timeout: 120_000 }, async () => {
+test('lists routes with recent traffic and no spec, and prints only a hint without the grant', { timeout: 120_000 }, async () => {
   const traffic = async () => by(await examined(), 'traffic');
   await makeAccounts(lab);
   await lab.mysql.root(`INSERT INTO ${schema()}.token_usage (provider_id, model_name, rotation_id, tokens_used, timestamp) VALUES

@@ -11,7 +11,7 @@ const judged = (node: string, status: 'pass' | 'fail' | 'not-evaluated', reason:
   verdict: { status, code: status === 'fail' ? 'refused' : 'ok', reason, evidence: [], data: {} },
 });
 
-test('a token that one of three nodes refuses is a problem that names the node', () => {
+test('names the node if one of three nodes rejects a token', () => {
   const cases = [judged('n1', 'pass', 'fine'), judged('n2', 'fail', 'alice is refused: unknown-token'), judged('n3', 'pass', 'fine')];
   expect(tokenComplaint('alice', cases)).toEqual({
     title: 'token of alice',
@@ -20,14 +20,14 @@ test('a token that one of three nodes refuses is a problem that names the node',
   });
 });
 
-test('nodes that refuse alike are named together, and a token is fine only where every node accepted it', () => {
+test('groups nodes that reject a token for the same reason, and passes a token only if every node accepts it', () => {
   const refused = (node: string) => judged(node, 'fail', 'refused');
   expect(tokenComplaint('alice', [refused('n1'), refused('n2')]).detail).toBe('accepted by 0 of 2 nodes; n1, n2: refused');
   expect(tokenComplaint('alice', [judged('n1', 'pass', ''), judged('n2', 'not-evaluated', 'drained')]).state).toBe('note');
   expect(tokenComplaint('alice', [judged('n1', 'pass', ''), judged('n2', 'pass', '')])).toMatchObject({ state: 'ok' });
 });
 
-test('a node that needs no token is a problem', () => {
+test('reports a node that requires no token', () => {
   const at = (node: string, status: 'pass' | 'fail'): JudgedCase => {
     const one = judged(node, status, 'n lets in a caller without a token');
     return { ...one, cell: { check: 'identities', node, part: 'no-token' }, verdict: { ...one.verdict, code: 'let-in' } };
@@ -38,7 +38,7 @@ test('a node that needs no token is a problem', () => {
   expect(authenticationComplaints([at('n1', 'pass')])).toMatchObject([{ state: 'ok' }]);
 });
 
-test('doctor ends with 1 where a node refuses a token, and lists nothing of any user', async () => {
+test('doctor exits 1 if a node rejects a token, and requests no listing of a user', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode({ token: 'another-token-of-this-node' });
@@ -51,7 +51,7 @@ test('doctor ends with 1 where a node refuses a token, and lists nothing of any 
     state: 'problem',
     detail: expect.stringMatching(/^accepted by 1 of 2 nodes; n2: /),
   });
-  // A store that is not declared is one line, with the line to write.
+  // Each undeclared store gets one note, which has the line to add.
   expect(
     told
       .filter(({ state, title }) => state === 'note' && !title.startsWith('lab engine'))
@@ -60,7 +60,7 @@ test('doctor ends with 1 where a node refuses a token, and lists nothing of any 
     ['MySQL', true],
     ['Redis', true],
   ]);
-  // GET /api/u/NAME/none/models names no listing: nothing is read, nothing is frozen.
+  // GET /api/u/NAME/none/models is not a listing, so the node neither loads nor caches the user's configuration.
   const ofUsers = [...one.requests, ...two.requests].filter((line) => line.includes('/api/u/'));
   expect(new Set(ofUsers)).toEqual(new Set(['GET /api/u/alice/none/models']));
 });

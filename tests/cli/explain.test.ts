@@ -14,7 +14,7 @@ const idsFor = async (query: string): Promise<readonly string[]> => {
   return ('nearest' in found ? found.nearest : found.pages).map(({ id }) => id);
 };
 
-describe('words find a page', () => {
+describe('searching for a page', () => {
   test.each(symptomRows.map(({ symptom, id }) => [symptom, id]))('the symptom "%s"', async (symptom, id) => {
     expect(await idsFor(symptom)).toEqual([id]);
     expect(await idsFor(symptom.toUpperCase())).toEqual([id]);
@@ -37,15 +37,15 @@ describe('words find a page', () => {
     ['exit 2', 'exit-2-why'],
     ['safe in production', 'is-it-safe-in-production'],
     ['does it cost anything', 'does-it-cost-anything'],
-  ])('"%s" leads to %s, among the first three', async (query, id) => {
+  ])('finds "%s" as %s, among the first three results', async (query, id) => {
     expect((await idsFor(query)).slice(0, 3)).toContain(id);
   });
 
-  test('pages that are much further away than the nearest are left out', async () => {
+  test('omits pages that match much worse than the best one', async () => {
     expect((await idsFor('exit 2')).length).toBeLessThan(3);
   });
 
-  test('a few pages, never all', async () => {
+  test('returns 1 to 6 pages for a vague query', async () => {
     for (const query of ['node', 'the node', 'database', 'request fails']) {
       const ids = await idsFor(query);
       expect(ids.length).toBeGreaterThan(0);
@@ -54,7 +54,7 @@ describe('words find a page', () => {
   });
 });
 
-describe('what is not there is refused with the nearest few', () => {
+describe('an unknown page is rejected with a short suggestion', () => {
   test.each([
     ['node-on-sqlit', 'did you mean node-on-sqlite?'],
     ['node-on-databases', 'node-on-other-database'],
@@ -67,7 +67,7 @@ describe('what is not there is refused with the nearest few', () => {
   });
 });
 
-describe('the list', () => {
+describe('the list of pages', () => {
   const list = listPages(pages, 100, (text) => text);
 
   test('has every finding once, below its symptom', () => {
@@ -77,14 +77,14 @@ describe('the list', () => {
     expect(second.split('\n\n')[0]).toContain('node-on-another-database');
   });
 
-  test('keeps to the width and to two screens', () => {
+  test('fits the width and two screens', () => {
     expect(list.split('\n').filter((line) => line.length > 100)).toEqual([]);
     expect(list.split('\n').length).toBeLessThan(100);
   });
 });
 
 describe('the command', () => {
-  test('renders for the terminal: no marks of Markdown, no colour in a pipe', async () => {
+  test('renders for the terminal without Markdown syntax, and without colour in a pipe', async () => {
     await using place = await aWorkspace();
     const { stdout, exitCode } = await place.run('explain', 'shared-cache');
     expect(exitCode).toBe(0);
@@ -100,12 +100,12 @@ describe('the command', () => {
     expect((await place.run('explain', 'node-on-sqlite')).stdout).toContain('a package of its own, aisbf-check-lab');
   });
 
-  test('--raw prints what is stored', async () => {
+  test('--raw prints the Markdown source', async () => {
     await using place = await aWorkspace();
     expect((await place.run('explain', '--raw', 'node-on-another-database')).stdout).toMatch(/^# node-on-another-database\n/);
   });
 
-  test('takes words without quotes', async () => {
+  test('accepts a query without quotes', async () => {
     await using place = await aWorkspace();
     const { stdout, exitCode } = await place.run('explain', 'every', 'other', 'request', 'fails');
     expect(exitCode).toBe(0);
@@ -114,7 +114,7 @@ describe('the command', () => {
   });
 
   test.each(symptomRows.map(({ symptom }) => symptom))(
-    'of "%s" names a handful of findings and faults, and where the rest is',
+    'the page of "%s" names a few findings and faults, and says how to list the others',
     async (symptom) => {
       const found = await answer(symptom, pages);
       const text = 'nearest' in found ? '' : (found.pages[0]?.text ?? '');
@@ -128,7 +128,7 @@ describe('the command', () => {
     },
   );
 
-  test('without an argument: the list', async () => {
+  test('prints the list of pages without an argument', async () => {
     await using place = await aWorkspace();
     const { stdout, exitCode } = await place.run('explain');
     expect(exitCode).toBe(0);

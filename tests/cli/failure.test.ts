@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { failureOf } from '../../packages/aisbf-check/src/cli/process/failure.js';
 
-test('a package that is left to the user to install: the one command that does it', async () => {
+test('a missing optional package is reported with the command that installs it', async () => {
   const missing: string = 'package-that-is-nowhere';
   const error: unknown = await import(missing).catch((cause: unknown) => cause);
   expect(failureOf(error, false)).toEqual({
@@ -10,7 +10,7 @@ test('a package that is left to the user to install: the one command that does i
   });
 });
 
-test('a missing package of this project is not to be installed by its name', () => {
+test('a missing package of this project is reported with the command that builds it from a clone', () => {
   const error = Object.assign(new Error("Cannot find package 'aisbf-check-lab' imported from checks.mjs"), {
     code: 'ERR_MODULE_NOT_FOUND',
   });

@@ -21,7 +21,7 @@ afterAll(async () => {
   await place?.[Symbol.asyncDispose]();
 });
 
-test('--first ends before any completion, and its record is judged alike', async () => {
+test('--first ends before any completion, and its record gives the same findings', async () => {
   const { exitCode, stdout } = await run('diagnose', '--first', '--json', '--record', 'first.ndjson');
   const document = JSON.parse(stdout);
   expect(exitCode).toBe(1);
@@ -29,7 +29,7 @@ test('--first ends before any completion, and its record is judged alike', async
   expect(JSON.parse((await run('judge', 'first.ndjson', '--json')).stdout).findings).toEqual(document.findings);
 });
 
-test('a pipe gets the finding once and the run goes on; a finding of the baseline ends nothing', async () => {
+test('a pipe gets an early finding once and the run continues; a finding in the baseline does not end the run', async () => {
   const whole = await run('diagnose', ...FEW, '--record', 'whole.ndjson');
   expect(whole.stderr.match(/^so far: [^,]*/gm)).toEqual([`so far: ${TITLE}`]);
   expect(whole.stdout).not.toContain('first finding');
@@ -43,13 +43,13 @@ test('gate --bail fails and writes JUnit', async () => {
   expect(await readFile(join(place.folder, 'reports', 'junit.xml'), 'utf8')).toContain(TITLE);
 });
 
-test('watch --first says the finding once, and spends nothing', async () => {
+test('watch --first prints the finding once and sends no completion', async () => {
   const { exitCode, stdout, stderr } = await run('watch', '--first', '--for', '1s');
   expect(stdout.match(/FOUND.*/g)).toEqual([`FOUND     ${TITLE}`]);
   expect(stderr).toContain(', 0 completions');
   expect(exitCode).toBe(1);
 });
 
-test('a shard cannot end at a finding', async () => {
+test('--first is rejected together with --shard', async () => {
   expect(await run('diagnose', '--first', '--shard', '1/2')).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('--first') });
 });

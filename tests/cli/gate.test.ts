@@ -6,7 +6,7 @@ import { aWorkspace } from './command-line.js';
 import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 
 const EXAMPLE = readFileSync(join(import.meta.dirname, '../../docs/examples/checks/no-server-banner.ts'), 'utf8');
-/** Notes which processes load the check: only one that probes or judges has any use for it. */
+/** This variant of the example logs the id of each process that loads it. Only a process that probes or judges needs the check. */
 const NOTED = `import { appendFileSync } from 'node:fs';\nappendFileSync('processes.txt', process.pid + '\\n');\n${EXAMPLE}`;
 
 test('gate probes and judges in one process, and counts one test for each result', async () => {

@@ -13,7 +13,10 @@ const FILE = 'aisbf-check.yaml';
 const USER = { name: 'alice', token: 'tiny-user-token-51c8' };
 const ENV = { AISBF_CHECK_TOKEN: TINY_TOKEN, ALICE_TOKEN: USER.token };
 
-/** What a person would see, and the answers given, by a part of their question. An answer that its question refuses is noted, and the next one is tried. */
+/**
+ * A dialog with scripted answers, each selected by a part of its prompt. If a prompt rejects an answer, the reason is recorded in `refused`
+ * and the next answer is tried. `seen` has the text that a person would see.
+ */
 interface Script {
   readonly seen: string[];
   readonly refused: string[];
@@ -78,7 +81,7 @@ const run = (script: Script, env: Readonly<Record<string, string>> = ENV, kept: 
 
 const ofUsers = (requests: readonly string[]): ReadonlySet<string> => new Set(requests.filter((line) => line.includes('/api/u/')));
 
-test('a wrong answer is refused at its own question, and the file says what was seen', async () => {
+test('rejects an invalid answer at its prompt, and writes the discovered routes to the file', async () => {
   await using one = await startTinyNode({ user: USER });
   await using two = await startTinyNode({ user: USER });
   const script = scripted([
@@ -106,7 +109,7 @@ test('a wrong answer is refused at its own question, and the file says what was 
   expect(cluster.routes.map(({ model }) => model)).toEqual(['p/m']);
 });
 
-test("an app user's routes are read only after a question that says what that does, and of one node only", async () => {
+test("reads an app user's routes only after a prompt that explains the effect, and from one node only", async () => {
   await using one = await startTinyNode({ user: USER });
   await using two = await startTinyNode({ user: USER });
   const base: [string, string][] = [
@@ -127,7 +130,7 @@ test("an app user's routes are read only after a question that says what that do
   expect(read.seen.at(-1)).toContain('user-rotation:mine');
 });
 
-test('a dedicated test user is marked so in the file, and read without a further question', async () => {
+test('marks a dedicated test user in the file, and reads its routes without another prompt', async () => {
   await using one = await startTinyNode({ user: USER });
   const script = scripted([
     ['Addresses of the nodes', one.url],
@@ -142,7 +145,7 @@ test('a dedicated test user is marked so in the file, and read without a further
   expect(cluster.identities.find(({ id }) => id === 'alice')).toMatchObject({ harness: true, role: 'admin' });
 });
 
-test('a node that does not respond is reported at once, and corrected, kept or left out', async () => {
+test('reports an unreachable node at once, and lets the user correct, keep or remove it', async () => {
   await using one = await startTinyNode();
   const both = `${one.url} ${CLOSED_URL}`;
   const kept = scripted([
@@ -163,7 +166,7 @@ test('a node that does not respond is reported at once, and corrected, kept or l
   expect((await run(corrected)).nodes.map(({ url }) => url)).toEqual([one.url]);
 });
 
-test('a token of the wrong kind is told at its question', async () => {
+test('reports a token of the wrong kind at its prompt', async () => {
   await using one = await startTinyNode({ user: USER });
   const script = scripted([
     ['Addresses', one.url],
@@ -174,7 +177,7 @@ test('a token of the wrong kind is told at its question', async () => {
   expect(script.seen.filter((line) => line.includes('with a global token'))).toHaveLength(2);
 });
 
-test('what was answered before Ctrl-C is known, and is a cluster file', async () => {
+test('the answers given before Ctrl-C are kept and make a valid cluster file', async () => {
   await using one = await startTinyNode();
   const script = scripted([
     ['Addresses', `north=${one.url}`],
@@ -190,7 +193,7 @@ test('what was answered before Ctrl-C is known, and is a cluster file', async ()
   expect(parseCluster(text, { file: 'f', env: {}, readFile: () => '' }).nodes).toMatchObject([{ id: 'north', url: one.url }]);
 });
 
-test('the user ops and a global token are two identities', () => {
+test('a user named ops does not clash with the identity of the global token', () => {
   const answers: InitAnswers = {
     name: 'x',
     nodes: [{ id: 'n1', url: 'http://a' }],
@@ -201,7 +204,7 @@ test('the user ops and a global token are two identities', () => {
   expect(problemOf(answers, {}, FILE)).toBeUndefined();
 });
 
-test("a user's token alone: what the nodes list can be chosen, and nothing is chosen already", async () => {
+test("with only a user's token, offers the routes that the nodes list and preselects none", async () => {
   await using one = await startTinyNode({ user: USER, rotations: ['support'] });
   const script = scripted([
     ['Addresses', one.url],

@@ -34,7 +34,7 @@ test('if no node is trusted or reachable, init writes the named file, sends noth
   expect(node.requests).toEqual([]);
 });
 
-test('an error in what would be written names the file that was given', async () => {
+test('a validation error names the output file that was given', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   const ran = await place.run('init', 'shop.yaml', '--from', node.url, '--user', '', '--user-token-env', 'TINY_TOKEN');
@@ -42,7 +42,7 @@ test('an error in what would be written names the file that was given', async ()
   expect(ran.stderr).not.toContain('aisbf-check.yaml');
 });
 
-test('--from-env writes one file of --ca for the https addresses, and a file without a certificate is refused', async () => {
+test('--from-env writes the --ca file for the https addresses, and rejects a file without a certificate', async () => {
   await using place = await aWorkspace();
   const env = { AISBF_CHECK_NODES: `https://a.test,${CLOSED_URL}` };
   const refused = await place.runWith(env, 'init', '--from-env', '--ca', await place.write('key.pem', 'no certificate'));
@@ -54,7 +54,7 @@ test('--from-env writes one file of --ca for the https addresses, and a file wit
   ]);
 });
 
-test('routes without members are not declared; a rotation whose member names no model is', async () => {
+test('omits routes without members, but declares a rotation whose member names no model', async () => {
   const autoselect = (...ids: string[]) => ({ model_name: 'a', available_models: ids.map((id) => ({ model_id: id })) });
   const pages = {
     '/': { message: 'AI Proxy Server is running', providers: ['p'], rotations: ['none', 'all'], autoselect: ['shipped', 'hollow', 'chat'] },

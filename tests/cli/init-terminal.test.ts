@@ -11,7 +11,7 @@ const ENTER = '\r';
 const CTRL_U = '\x15';
 const CTRL_C = '\x03';
 
-test('from nothing to a checked file in a terminal, with a wrong answer corrected at its own question', async () => {
+test('writes and checks a cluster file in a terminal, and lets the user correct an invalid answer', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode();
@@ -45,13 +45,13 @@ test('from nothing to a checked file in a terminal, with a wrong answer correcte
   expect(file).toContain(`{ id: "n2", url: "${two.url}" }`);
   expect(file).toContain('{ id: "p/m", model: "p/m", identities: ["ops"] }');
   expect(file).not.toContain(TINY_TOKEN);
-  // The dialog is no result: stdout has what doctor found, and nothing else.
+  // The dialog must not go to stdout, which has only the results of doctor.
   const results = readFileSync(join(place.folder, 'results'), 'utf8');
   expect(results).toMatch(/✓ token of ops +accepted by 2 of 2 nodes/);
   expect(results).not.toContain('Addresses of the nodes');
 });
 
-test('Ctrl-C keeps what was entered in a cluster file of its own, and the next dialog goes on from there', async () => {
+test('Ctrl-C saves the answers in a partial cluster file, and the next dialog resumes from it', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   const terminal = inTerminal(place.folder, {}, ['init', 'shop.yaml'], 'results');
@@ -76,7 +76,7 @@ test('Ctrl-C keeps what was entered in a cluster file of its own, and the next d
   expect(existsSync(join(place.folder, 'shop.partial.yaml'))).toBe(false);
 });
 
-test('Ctrl-C while the cluster is looked at keeps it as well', async () => {
+test('Ctrl-C during discovery saves the answers too', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode({ silentOn: '/' });
   const terminal = inTerminal(place.folder, {}, ['init'], 'results');
@@ -88,7 +88,7 @@ test('Ctrl-C while the cluster is looked at keeps it as well', async () => {
   expect(readFileSync(join(place.folder, 'aisbf-check.partial.yaml'), 'utf8')).toContain(one.url);
 });
 
-test('without questions: a node that does not respond stays in the file, and the exit code is that of doctor', async () => {
+test('without prompts, an unreachable node stays in the file and the exit code is that of doctor', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   const env = { OPS: TINY_TOKEN };
@@ -100,7 +100,7 @@ test('without questions: a node that does not respond stays in the file, and the
   expect(readFileSync(join(place.folder, 'aisbf-check.yaml'), 'utf8')).toContain(CLOSED_URL);
 });
 
-test("without questions an app user's routes are read only where an option says so", async () => {
+test("without prompts, an app user's routes are read only with --list-user-routes", async () => {
   await using place = await aWorkspace();
   const user = { name: 'alice', token: 'tiny-user-token-51c8' };
   await using one = await startTinyNode({ user });
@@ -120,14 +120,14 @@ test.each([
   [['--from', 'http://a.test', '--user', 'alice'], '--user-token-env'],
   [['--from', 'http://a.test', 'out.yaml'], 'init out.yaml --from'],
   [['--entry', 'http://a.test'], '--from URL'],
-])('what cannot be used is refused before anything is sent: %j', async (words, why) => {
+])('rejects invalid options before any request is sent: %j', async (words, why) => {
   await using place = await aWorkspace();
   const ran = await place.run('init', ...words);
   expect(ran).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining(why) });
   expect(ran.stderr).toMatch(/^Failed to .+ Please /);
 });
 
-test('the four inputs of the playbook, as options, are a file that loads', async () => {
+test("the playbook's four inputs, given as options, produce a valid cluster file", async () => {
   await using place = await aWorkspace();
   const user = { name: 'alice', token: 'tiny-user-token-51c8' };
   await using one = await startTinyNode({ user });

@@ -24,7 +24,7 @@ const FULL = {
 
 const load = (text: string, env: Record<string, string>) => parseCluster(text, { file: '/shop/aisbf-check.yaml', env, readFile: () => '' });
 
-test('everything the variables say is in the file, which loads; no secret is', () => {
+test('writes a valid file with the settings of all variables and without their secrets', () => {
   const text = clusterText(answersFromEnv(FULL), './schema.json');
   expect(text.split('\n')[0]).toBe('# yaml-language-server: $schema=./schema.json');
   expect(text).not.toContain('canary');
@@ -49,7 +49,7 @@ test('everything the variables say is in the file, which loads; no secret is', (
   expect(cluster.mysql?.url.reveal()).toBe(FULL.AISBF_CHECK_MYSQL_URL);
 });
 
-test('what was not said stands there as a comment, and each comment, uncommented, loads', () => {
+test('writes omitted settings as comments that are valid when uncommented', () => {
   const nodes = { AISBF_CHECK_NODES: 'n1=http://a.test,n2=http://b.test,n3=http://c.test' };
   const text = clusterText(answersFromEnv(nodes), './schema.json');
   expect(load(text, {})).toMatchObject({ identities: [], routes: [] });
@@ -64,7 +64,7 @@ test('every variable is documented', () => {
   for (const [name] of INIT_VARIABLES) expect(page).toContain(`\`${name}\``);
 });
 
-test('the command writes a file that doctor finds fit, and keeps what is there', async () => {
+test('writes a file that doctor accepts, and overwrites it only with --force', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode();
@@ -86,7 +86,7 @@ test('the command writes a file that doctor finds fit, and keeps what is there',
   expect(readFileSync(path, 'utf8')).toContain('name: "other"');
 });
 
-test('without a terminal, without nodes, or with what is no address it writes nothing and says why', async () => {
+test('writes nothing and says why without a terminal, without nodes, or with an invalid address', async () => {
   await using place = await aWorkspace();
   expect(await place.run('init')).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining('--from-env') });
   expect(await place.run('init', '--from-env')).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('AISBF_CHECK_ROUTES') });

@@ -13,7 +13,7 @@ const RECORD = await readFile(join(root, 'fixtures/records/0.99.87-healthy.ndjso
 
 type Files = Readonly<Record<string, string | Buffer>>;
 
-/** Runs a command beside these files, with a heap of 256 MB. */
+/** Runs a command in a folder with these files, with a heap of 256 MB. */
 async function runWithSmallHeap(command: string, files: Files) {
   const cwd = await mkdtemp(join(tmpdir(), 'aisbf-check-limits-'));
   onTestFinished(() => rm(cwd, { recursive: true, force: true }));

@@ -8,7 +8,7 @@ const tool = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-che
 
 describe.skipIf(!existsSync('/dev/full'))('output that cannot be written', () => {
   test.each([['explain shared-cache'], ['explain'], ['explain --raw "every other request fails"'], ['completion bash']])(
-    '%s ends with 73 and one sentence',
+    '%s exits 73 with a one-line error',
     (words) => {
       const { status, stderr } = spawnSync('sh', ['-c', `"${process.execPath}" "${tool}" ${words} > /dev/full`], { encoding: 'utf8' });
       expect(stderr).toMatch(/^Failed to write to standard output: .*ENOSPC.*\. Please redirect it to a file that can be written\.\n$/);
@@ -16,19 +16,19 @@ describe.skipIf(!existsSync('/dev/full'))('output that cannot be written', () =>
     },
   );
 
-  test('leaves a usage error to speak for itself', () => {
+  test('does not hide a usage error', () => {
     const { status, stderr } = spawnSync('sh', ['-c', `"${process.execPath}" "${tool}" explain x-y > /dev/full`], { encoding: 'utf8' });
     expect(stderr.trimEnd().split('\n')).toHaveLength(1);
     expect(status).toBe(64);
   });
 
-  test('a reader that went away is no failure', () => {
+  test('prints no error when the reader closes the pipe early', () => {
     const { stderr } = spawnSync('sh', ['-c', `"${process.execPath}" "${tool}" explain | true`], { encoding: 'utf8' });
     expect(stderr).toBe('');
   });
 });
 
-test('is said once, and a closed pipe not at all', async () => {
+test('reports a write error once, and ignores a closed pipe', async () => {
   const listeners: ((error: NodeJS.ErrnoException) => void)[] = [];
   const said: string[] = [];
   const lost = watchOutput({ on: (_event, listener) => listeners.push(listener) }, (text) => said.push(text));

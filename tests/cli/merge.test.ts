@@ -9,7 +9,7 @@ import { startTinyNode, tinyClusterFile } from './tiny-node.js';
 const documentOf = ({ stdout }: Ran) => documentSchema.parse(JSON.parse(stdout));
 const routes = ['m1', 'm2'].map((model) => `{ id: ${model}, model: p/${model}, identities: [ops] }`).join(', ');
 
-test('shards are run, merged, kept and judged', async () => {
+test('the merged records of shards give the same results as an unsharded run', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode({ models: false });
@@ -31,7 +31,7 @@ test('shards are run, merged, kept and judged', async () => {
   });
   const casesOf = async (name: string) => assessOnItsDay(await readRecord(join(place.folder, name)), allChecks).view.cells;
   const [ofMerged, ofWhole] = [await casesOf('all.ndjson'), await casesOf('whole.ndjson')];
-  // Every test case has the same result in both, except where a run itself says that it got no processor.
+  // Every test case has the same result in both runs, unless a run reports that it was starved of CPU.
   const starved = new Set([...ofMerged, ...ofWhole].filter(({ verdict }) => verdict.code === 'observer-failed').map(({ id }) => id));
   const resultsOf = (cases: typeof ofWhole) =>
     cases.map(({ id, verdict }) => (starved.has(id) ? id : `${id} ${verdict.status} ${verdict.code}`)).toSorted();
@@ -53,7 +53,7 @@ test.each([
   [['merge', 'a.ndjson'], 'Failed to merge: only one record was given.'],
   [['merge', 'a.ndjson', 'b.ndjson', '--record', 'a.ndjson'], 'a.ndjson is one of the records to read.'],
   [['merge', 'a.ndjson', 'b.ndjson'], 'Failed to read the run record'],
-])('%j is wrong usage', async (words, said) => {
+])('%j is a usage error', async (words, said) => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', `${tinyClusterFile([node])}routes: [${routes}]\n`);

@@ -11,7 +11,7 @@ test.each([
   ['gate', '--record', '/proc/x/y'],
   ['gate', '--junit', '/proc/x/y.xml'],
   ['gate', '--allure', '/proc/x/y'],
-])('%s %s %s: 73 before any probe, and nothing on stdout', async (command, option, path) => {
+])('%s %s %s exits 73 before any probe, with empty stdout', async (command, option, path) => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));
@@ -25,11 +25,11 @@ test.each([
   expect(node.requests).toEqual([]);
 });
 
-test('a record that cannot be kept where it goes by default does not stop a diagnosis', async () => {
+test('diagnose continues if the default location of the record is not writable', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));
-  // Root may write into any folder, so a file stands where the folder would be.
+  // Root may write into any folder, so a file takes the place of the folder.
   await place.write('reports', 'no folder');
   const ran = await place.run('diagnose', '--json');
   expect(documentSchema.parse(JSON.parse(ran.stdout))).toMatchObject({ record: null, exitCode: 0 });
@@ -37,7 +37,7 @@ test('a record that cannot be kept where it goes by default does not stop a diag
   expect(ran.exitCode).toBe(0);
 });
 
-test('a file that is named by hand and can be written is made with its folder', async () => {
+test('creates the missing folders of an output file', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));

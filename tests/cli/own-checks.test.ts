@@ -24,7 +24,7 @@ async function prepare(place: Workspace): Promise<AsyncDisposable> {
   };
 }
 
-test.each(['diagnose', 'gate'])('the example is judged by %s, in TypeScript, with nothing installed beside it', async (command) => {
+test.each(['diagnose', 'gate'])('%s runs the TypeScript example without any installed package', async (command) => {
   await using place = await aWorkspace();
   await using _nodes = await prepare(place);
   const ran = await place.run(command, '--json', '--record', 'r.ndjson');
@@ -33,7 +33,7 @@ test.each(['diagnose', 'gate'])('the example is judged by %s, in TypeScript, wit
   expect(finding).toMatchObject({ culprits: [{ factor: 'node', level: 'n2' }], checks: ['no-server-banner'] });
 });
 
-test('the record judges the same again; without the file its cells are unknown, which is said and is no pass', async () => {
+test('judge repeats the results of a custom check, and is inconclusive with a message if its file is missing', async () => {
   await using place = await aWorkspace();
   await using _nodes = await prepare(place);
   const ran = await place.run('diagnose', '--json', '--record', 'r.ndjson');
@@ -48,7 +48,7 @@ test('the record judges the same again; without the file its cells are unknown, 
   expect(documentOf(named).findings).toEqual(documentOf(ran).findings);
 });
 
-test('it can be selected, and is known to did-you-mean', async () => {
+test('a custom check can be selected, and is suggested for a typo', async () => {
   await using place = await aWorkspace();
   await using _nodes = await prepare(place);
   const only = await place.run('diagnose', '--json', '--check', 'no-server-banner');
@@ -57,7 +57,7 @@ test('it can be selected, and is known to did-you-mean', async () => {
   expect(near).toMatchObject({ exitCode: 64, stderr: expect.stringContaining('did you mean no-server-banner?') });
 });
 
-describe('a file that cannot be used ends with 78, naming file and reason, stdout empty', () => {
+describe('an invalid check file exits 78 with its name and the reason, and with empty stdout', () => {
   test.each<[string, string, string]>([
     ['broken.ts', 'export const x = {;', 'broken.ts'],
     ['throws.mjs', "throw new Error('no luck today');", 'no luck today'],
@@ -70,7 +70,7 @@ describe('a file that cannot be used ends with 78, naming file and reason, stdou
     await using place = await aWorkspace();
     await using _nodes = await prepare(place);
     await place.write(`checks/${name}`, text);
-    // They are read in one place: one of the files is enough for the other commands.
+    // All commands share one loader, so one file is enough to test the other commands.
     for (const command of name === 'broken.ts' ? ['diagnose', 'gate', 'doctor'] : ['diagnose']) {
       const ran = await place.run(command, '--json');
       expect(ran, command).toMatchObject({ exitCode: 78, stdout: '' });
@@ -80,7 +80,7 @@ describe('a file that cannot be used ends with 78, naming file and reason, stdou
   });
 });
 
-test('one that breaks while it judges is unknown, and the others are judged all the same', async () => {
+test('a check that throws is inconclusive, and the other checks still run', async () => {
   await using place = await aWorkspace();
   await using _nodes = await prepare(place);
   await place.write(

@@ -17,7 +17,7 @@ const planSchema = z.object({
 const fileFor = (url: string, more = '') =>
   `name: shop\nnodes:\n  - { id: n1, url: "${url}" }\nidentities:\n  - { id: ops, kind: global, token: "\${TINY_TOKEN}" }\nroutes:\n  - { id: r, model: p/m, identities: [ops] }\n${more}`;
 
-test.each(['diagnose', 'gate'])('%s --plan asks nothing, writes nothing and ends with 0', async (command) => {
+test.each(['diagnose', 'gate'])('%s --plan sends no request, writes no file and exits 0', async (command) => {
   await using place = await aWorkspace();
   await using server = await httpServer((_request, response) => response.end());
   const price = 'allow: [spends]\nbudget: { completions: 0, cost: 2, costPerMillionTokens: 10 }\n';
@@ -34,7 +34,7 @@ test.each(['diagnose', 'gate'])('%s --plan asks nothing, writes nothing and ends
   expect(existsSync(join(place.folder, 'reports'))).toBe(false);
 });
 
-test('what is not allowed is not in the plan, and --allow brings it in', async () => {
+test('the plan has completions only with --allow spends', async () => {
   await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9', 'contract: playbook\n'));
   const without = planSchema.parse(JSON.parse((await place.run('diagnose', '--plan', '--json')).stdout));
@@ -45,7 +45,7 @@ test('what is not allowed is not in the plan, and --allow brings it in', async (
   expect(allowed.worstCase.completions).toBe(1);
 });
 
-test('a run keeps within its plan, also where it must first find out the contract', async () => {
+test('a run stays within its plan, even if it must detect the contract first', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode();
@@ -56,20 +56,20 @@ test('a run keeps within its plan, also where it must first find out the contrac
   expect(ran.spent.requests).toBeLessThanOrEqual(plan.worstCase.requests);
 });
 
-test('a plan is narrowed like a run', async () => {
+test('--check narrows the plan', async () => {
   await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9'));
   const plan = planSchema.parse(JSON.parse((await place.run('diagnose', '--plan', '--json', '--check', 'node-health')).stdout));
   expect(plan.cells.map(({ id }) => id)).toEqual(['-', 'connections', 'steady'].map((part) => `node-health/n1/-/-/-/${part}`));
 });
 
-test('a cost without a price is a problem of the cluster file', async () => {
+test('a cost budget without a price is an error in the cluster file', async () => {
   await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9', 'budget: { cost: 2 }\n'));
   expect(await place.run('diagnose', '--plan')).toMatchObject({ exitCode: 78, stderr: expect.stringContaining('costPerMillionTokens') });
 });
 
-test('names the routes of which one node is asked first', async () => {
+test('names the routes that are tried on one node first', async () => {
   await using place = await aWorkspace();
   const nodes = 'contract: playbook\nnodes: ["http://127.0.0.1:9", "http://127.0.0.2:9"]\n';
   const routes = 'routes: ["autoselect:chat-default", "alpha/chat-model"]\n';

@@ -10,14 +10,14 @@ const options = { reject: false, timeout: 30_000, env: { NO_COLOR: '1' } };
 test.each([
   ['explain', 'node-health'],
   ['explain', 'no-such-page'],
-])('%s %s ends when it is done, whatever is left running, with all that it said', async (...words) => {
+])('%s %s exits with its complete output although a handle is still open', async (...words) => {
   const { exitCode, stdout, stderr } = await execa(process.execPath, [tool, ...words], options);
   const kept = await execa(process.execPath, ['--import', running, tool, ...words], options);
   expect(kept).toMatchObject({ exitCode, stdout, stderr, timedOut: false });
   expect(stdout + stderr).not.toBe('');
 });
 
-test('a reader that has gone changes nothing of how it ends', async () => {
+test('exits 0 when stdout is closed early', async () => {
   const { exitCode, stderr } = await execa(
     'bash',
     ['-c', `"${process.execPath}" "${tool}" explain node-health | head -n 1 >/dev/null; exit "\${PIPESTATUS[0]}"`],

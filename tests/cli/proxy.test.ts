@@ -24,7 +24,7 @@ async function endAll(...all: readonly AsyncDisposable[]): Promise<void> {
   await Promise.all(all.map((one) => one[Symbol.asyncDispose]()));
 }
 
-/** Two nodes that only a proxy finds, and the proxy. */
+/** Starts a proxy and two nodes whose names only the proxy can resolve. */
 async function behindProxy(login?: string) {
   const nodes = [await startTinyNode(), await startTinyNode()] as const;
   const hosts = Object.fromEntries(HOSTS.map((host, at) => [`${host}:17765`, Number(new URL(nodes[at]?.url ?? '').port)]));
@@ -34,8 +34,8 @@ async function behindProxy(login?: string) {
 
 const DIAGNOSE = ['diagnose', '--check', 'node-health', '--record', 'run.ndjson'] as const;
 
-describe('a proxy by declaration', () => {
-  it('of the cluster file is named by doctor, run, record and judge, its password by none', async () => {
+describe('a declared proxy', () => {
+  it('is named by doctor, the run, the record and judge, and its password is never printed', async () => {
     await using place = await aWorkspace();
     await using behind = await behindProxy(`me:${PASSWORD}`);
     const { proxy } = behind;
@@ -46,7 +46,7 @@ describe('a proxy by declaration', () => {
     const doctor = await place.runWith(env, 'doctor');
     expect(doctor.stdout).toMatch(new RegExp(`^✓ proxy +${line.replace(/[().]/g, '\\$&')}$`, 'm'));
     expect(doctor.stdout).toMatch(/✓ node node-1 +responds to \/health/);
-    // The proxy looks names up: what this machine's resolver says of them is nothing to go by.
+    // The proxy resolves the names, so the local resolver is irrelevant.
     expect(doctor.stdout).not.toMatch(/name of node-1/);
 
     const run = await place.runWith(env, ...DIAGNOSE);
@@ -72,7 +72,7 @@ describe('a proxy by declaration', () => {
     expect(all).not.toContain(basic);
   });
 
-  it('that fails is named as the cause by doctor and run, and no node is', async () => {
+  it('is named as the cause by doctor and the run if it fails, and no node is suspected', async () => {
     await using place = await aWorkspace();
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "${CLOSED_URL}"`));
     const doctor = await place.run('doctor');
@@ -86,7 +86,7 @@ describe('a proxy by declaration', () => {
     expect(findings.map(({ id, fix }) => [id, fix])).toEqual([['proxy-fails', 'harness']]);
   });
 
-  it('of a command line wins over the file: env, an address, none', async () => {
+  it('is overridden by --proxy with env, an address or none', async () => {
     await using place = await aWorkspace();
     await using behind = await behindProxy();
     const { proxy } = behind;
@@ -103,7 +103,7 @@ describe('a proxy by declaration', () => {
     expect(none.stdout).not.toContain('proxy:');
   });
 
-  it('makes tunnels in the built command too, and says which proxy made none', async () => {
+  it('tunnels https in the built command, and is named if it opens no tunnel', async () => {
     await using place = await aWorkspace();
     await using behind = await behindProxy();
     await place.write(
@@ -114,7 +114,7 @@ describe('a proxy by declaration', () => {
       ),
     );
     const run = await place.run('diagnose', '--check', 'node-health,tls', '--json');
-    // What is behind it speaks no TLS, so the tunnel stands and the handshake in it fails.
+    // The nodes do not use TLS, so the tunnel opens and the handshake inside it fails.
     expect(new Set(behind.proxy.asked)).toEqual(new Set(HOSTS.map((host) => `CONNECT ${host}:17765`)));
     const { findings } = documentSchema.parse(JSON.parse(run.stdout));
     expect(findings.length).toBeGreaterThan(0);
@@ -123,7 +123,7 @@ describe('a proxy by declaration', () => {
     expect(documentSchema.parse(JSON.parse(refused.stdout)).findings.map(({ id }) => id)).toEqual(['proxy-fails']);
   });
 
-  it('that is none is wrong usage, and its password is not repeated', async () => {
+  it('is a usage error if --proxy contains a password, which is not printed', async () => {
     await using place = await aWorkspace();
     await place.write('aisbf-check.yaml', fileOf(NODES));
     for (const command of ['diagnose', 'gate', 'doctor']) {
@@ -134,7 +134,7 @@ describe('a proxy by declaration', () => {
     }
   });
 
-  it('is used by init as it looks, and written into the file', async () => {
+  it('is used by init for discovery, and written into the file', async () => {
     await using place = await aWorkspace();
     await using behind = await behindProxy();
     const ran = await place.runWith(
@@ -167,8 +167,8 @@ describe('a proxy by declaration', () => {
 
 const own = ownAddress();
 
-describe.skipIf(own === undefined)('proxies of the environment, on an address that is not loopback', () => {
-  /** A node there, and what the environment says of proxies. */
+describe.skipIf(own === undefined)('proxy environment variables, for a node that is not on loopback', () => {
+  /** Starts a node on that address and a proxy, and returns the environment variables that name the proxy. */
   async function beside() {
     const node = await startTinyNode({ address: own ?? '' });
     const { host, port } = new URL(node.url);
@@ -194,7 +194,7 @@ describe.skipIf(own === undefined)('proxies of the environment, on an address th
     expect(node.requests.length).toBeGreaterThan(0);
   });
 
-  it('are used by --proxy env, but for what NO_PROXY names', async () => {
+  it('are used with --proxy env, except for hosts in NO_PROXY', async () => {
     await using here = await beside();
     const { proxy, place, env } = here;
     await place.runWith({ ...env, NO_PROXY: `elsewhere.example,${own}` }, ...DIAGNOSE, '--proxy', 'env');
@@ -205,7 +205,7 @@ describe.skipIf(own === undefined)('proxies of the environment, on an address th
     expect(proxy.asked.length).toBeGreaterThan(0);
   });
 
-  it('never see loopback', async () => {
+  it('never apply to loopback addresses', async () => {
     await using here = await beside();
     const { proxy, place, env } = here;
     await using loopback = await startTinyNode();

@@ -12,7 +12,7 @@ interface Received {
   readonly body: string;
 }
 
-/** Takes whatever is sent to it, except below /refused, and below /busy only the second time. */
+/** Starts a server that accepts every request, except that it rejects /refused, and rejects /busy the first time. */
 async function startReceiver() {
   const received: Received[] = [];
   const server = createServer(async (request, response) => {
@@ -46,7 +46,7 @@ afterAll(async () => {
   await place[Symbol.asyncDispose]();
 });
 
-test('a report goes to an address by PUT, beside those on stdout and in files', async () => {
+test('sends a report to a URL with PUT, in addition to stdout and files', async () => {
   await using server = await startReceiver();
   const ran = await place.run(
     'diagnose',
@@ -67,13 +67,13 @@ test('a report goes to an address by PUT, beside those on stdout and in files', 
   ]);
 });
 
-test('a server that is busy is asked again', async () => {
+test('retries if the server is busy', async () => {
   await using server = await startReceiver();
   expect(await place.run('judge', 'run.ndjson', '--report', `html=http://${server.host}/busy`)).toMatchObject({ exitCode: 1, stderr: '' });
   expect(server.received.map(({ type }) => type)).toEqual(['text/html; charset=utf-8', 'text/html; charset=utf-8']);
 });
 
-test('what is not accepted is said without credentials, and the exit code is that of the run', async () => {
+test('reports a failed upload without credentials, and keeps the exit code of the run', async () => {
   await using server = await startReceiver();
   const addresses = [`http://me:secret@${server.host}/refused?signature=secret`, `${CLOSED_URL}/metrics`];
   const ran = await place.run('judge', 'run.ndjson', '--report', `openmetrics=${addresses[0]},json=${addresses[1]}`);
@@ -85,7 +85,7 @@ test('what is not accepted is said without credentials, and the exit code is tha
   expect(ran.stderr).not.toContain('secret');
 });
 
-test('an address that is none, or is named twice, is an error before any probe', async () => {
+test('rejects an invalid or duplicate URL before any probe', async () => {
   const before = node.requests.length;
   const none = await place.run('diagnose', '--report', 'openmetrics=http://');
   expect(none).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining("'http://' is not a valid address") });

@@ -34,13 +34,13 @@ test.each([['diagnose'], ['gate'], ['judge', 'run.ndjson']])('%s writes every re
   expect(read(`${folder}/report.txt`)).toContain(cause);
 });
 
-test('the options of one format say the same', async () => {
+test('-o, --junit and --summary are equivalent to --report', async () => {
   const long = await place.run('judge', 'run.ndjson', '--report', 'short=-,junit=a.xml,markdown=a.md');
   expect(await place.run('judge', 'run.ndjson', '-o', 'short', '--junit', 'b.xml', '--summary', 'b.md')).toEqual(long);
   expect([read('b.xml'), read('b.md')]).toEqual([read('a.xml'), read('a.md')]);
 });
 
-test('a format without a file goes where it goes by default, and one that the command writes anyway where it is asked for', async () => {
+test('a format without a file uses its default path, and --report redirects a report that is written by default', async () => {
   const judged = await place.run('judge', 'run.ndjson', '--report', 'markdown', '--report', 'text=elsewhere.txt');
   expect(judged).toMatchObject({ exitCode: 1, stdout: '' });
   expect(read('reports/summary.md')).toContain('## aisbf-check tiny');
@@ -49,7 +49,7 @@ test('a format without a file goes where it goes by default, and one that the co
   expect(existsSync(join(place.folder, 'reports', 'junit.xml'))).toBe(false);
 });
 
-describe('ends with 64 before any probe, stdout empty', () => {
+describe('an invalid --report exits 64 before any probe, with empty stdout', () => {
   test.each([
     [
       ['--report', 'json=-,junit=-'],
@@ -80,7 +80,7 @@ describe('in GitHub Actions', () => {
   const env = { GITHUB_ACTIONS: 'true' };
   const annotation = /^::error title=.*n3/m;
 
-  test.each(['diagnose', 'gate'])('%s annotates the job on stderr, and stdout stays what was asked for', async (command) => {
+  test.each(['diagnose', 'gate'])('%s writes annotations to stderr and leaves stdout unchanged', async (command) => {
     const ran = await place.runWith(env, command, '--json');
     expect(ran.stderr).toMatch(annotation);
     expect(documentSchema.parse(JSON.parse(ran.stdout))).toMatchObject({ exitCode: 1 });
@@ -94,14 +94,14 @@ describe('in GitHub Actions', () => {
     expect(read('job.md').match(/^## /gm)).toHaveLength(1);
   });
 
-  test('they stand beside the times, which go to stderr too', async () => {
+  test('annotations and --timing share stderr', async () => {
     const ran = await place.runWith(env, 'diagnose', '--timing');
     expect(ran.stderr).toMatch(annotation);
     expect(ran.stderr).toMatch(/^ +\d+\.\d s {2}tiny: .*\n(?:.*\n)*.*waiting for responses$/m);
     expect(ran.stdout).toContain('n3');
   });
 
-  test('it does not where the annotations are asked for elsewhere, nor for a run that is judged again', async () => {
+  test('writes no annotations to stderr if they are redirected, or for judge', async () => {
     const ran = await place.runWith(env, 'diagnose', '--report', 'github=notes.txt');
     expect(ran.stderr).not.toMatch(annotation);
     expect(read('notes.txt')).toMatch(annotation);

@@ -14,20 +14,20 @@ function everythingIn(place: Workspace): string {
 }
 
 describe.each(['diagnose', 'gate'])('%s', (command) => {
-  test('of a healthy cluster ends with 0 and one document on stdout', async () => {
+  test('exits 0 on a healthy cluster, with one JSON document on stdout', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     await using two = await startTinyNode();
     await place.write('aisbf-check.yaml', tinyClusterFile([one, two]));
     const ran = await place.run(command, '--json');
-    // Nothing that only a database knows is asked with a global token: that is a warning, and no clean bill.
+    // A global token alone exercises nothing that needs the database, so the verdict is a warning about coverage.
     expect(documentOf(ran)).toMatchObject({ cluster: 'tiny', verdict: 'warn', exitCode: 0, findings: [{ id: 'coverage-too-small' }] });
     expect(ran.exitCode).toBe(0);
     expect(existsSync(join(place.folder, documentOf(ran).record ?? 'none'))).toBe(true);
     expect(everythingIn(place) + ran.stdout + ran.stderr).not.toContain(TINY_TOKEN);
   });
 
-  test('of a cluster with a sick node ends with 1, the cause first', async () => {
+  test('exits 1 on a cluster with a broken node, and prints the cause first', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     await using two = await startTinyNode();
@@ -40,7 +40,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     expect(ran.stdout).not.toContain('\u001b');
   });
 
-  test('of a cluster where something required cannot be told ends with 2', async () => {
+  test('exits 2 if a required check cannot be evaluated', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', `${tinyClusterFile([one], false)}require: [node-health, node-models]\n`);
@@ -56,7 +56,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     );
   });
 
-  test('of a cluster where only declarations are missing ends with 0, and says what is not covered', async () => {
+  test('exits 0 if only declarations are missing, and says what is not covered', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', tinyClusterFile([one], false));
@@ -73,7 +73,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
 describe('diagnose', () => {
   const command = 'diagnose';
 
-  test('of a file that requires what it declares no subject for ends with 2, naming check and line', async () => {
+  test('exits 2 if a required check lacks a declaration, and names the check and the line to add', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', `${tinyClusterFile([one])}require: [node-health, shared-cache]\n`);
@@ -84,7 +84,7 @@ describe('diagnose', () => {
     );
   });
 
-  test('of a file that requires what is not allowed names the allowance', async () => {
+  test('names the permission that a required check lacks', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', `${tinyClusterFile([one])}routes: ["alpha/m"]\nrequire: [route-matrix]\n`);
@@ -93,7 +93,7 @@ describe('diagnose', () => {
     expect(ran.stdout.replace(/\s+/g, ' ')).toContain('Run it with --allow spends: route-matrix needs that.');
   });
 
-  test('of a file that requires a check which is none is inconclusive, and names the nearest id', async () => {
+  test('is inconclusive if a required check does not exist, and suggests the closest id', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', `require: [node-health, node-heath]\n${tinyClusterFile([one])}`);
@@ -107,7 +107,7 @@ describe('diagnose', () => {
     expect(await place.run('doctor', '--cluster', file)).toMatchObject({ exitCode: 1, stdout: expect.stringContaining(typo) });
   });
 
-  test('of such a file is inconclusive when it is narrowed, too, and so is its record', async () => {
+  test('stays inconclusive for an unknown required check with --check, and so does its record', async () => {
     await using place = await aWorkspace();
     await using one = await startTinyNode();
     const file = await place.write('c.yaml', `require: [node-models, node-heath]\n${tinyClusterFile([one])}`);
@@ -140,7 +140,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
   });
 });
 
-test('gate writes a JUnit case per finding and per cell, and the record judges the same again', async () => {
+test('gate writes a JUnit case for each finding and test case, and judge reproduces the report', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   const file = await place.write('c.yaml', tinyClusterFile([one]));
@@ -155,7 +155,7 @@ test('gate writes a JUnit case per finding and per cell, and the record judges t
   expect(readFileSync(join(place.folder, 'again.xml'), 'utf8')).toBe(xml);
 });
 
-test('gate does not pick up a configuration of the place where it is run', async () => {
+test('gate ignores a Vitest configuration in the working directory', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await place.write('vitest.config.ts', "throw new Error('not ours to read');");
@@ -163,7 +163,7 @@ test('gate does not pick up a configuration of the place where it is run', async
   expect(await place.run('gate', '--cluster', file)).toMatchObject({ exitCode: 0 });
 });
 
-test('doctor looks at nodes, tokens and spec files', async () => {
+test('doctor checks nodes, tokens and spec files', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   const file = await place.write('c.yaml', `${tinyClusterFile([one])}\nspecs: [named.yaml]\n`);
@@ -196,10 +196,10 @@ test('Ctrl-C ends the run, closes the record and still prints the report', async
   expect(readFileSync(join(place.folder, 'r.ndjson'), 'utf8')).toContain('"interrupted"');
 });
 
-test('doctor looks at clocks, and finds one node declared twice', async () => {
+test('doctor checks clocks, and finds a node that is declared twice', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
-  // One address twice is an error of the file; by two names it takes a look.
+  // Validation rejects a duplicate address. Two names for one address are found only by resolving them.
   const alias = { ...one, url: one.url.replace('127.0.0.1', 'localhost') };
   const file = await place.write('c.yaml', tinyClusterFile([one, alias]));
   const ran = await place.run('doctor', '--cluster', file);

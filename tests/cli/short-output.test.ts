@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { aWorkspace } from './command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from './tiny-node.js';
 
-test('-o short fits in twelve lines, cause first, without a secret; judge prints the same of the record', async () => {
+test('-o short prints at most 12 lines, with the cause first and no secret, and judge prints the same', async () => {
   await using place = await aWorkspace();
   await using one = await startTinyNode();
   await using two = await startTinyNode();
@@ -20,7 +20,7 @@ test('-o short fits in twelve lines, cause first, without a secret; judge prints
   expect(await place.run('judge', 'run.ndjson', '-o', 'short', '--json')).toMatchObject({ exitCode: 64, stdout: '' });
 });
 
-test('judge says first that a record was cut off', async () => {
+test('judge reports a truncated record in its first line', async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));
@@ -29,7 +29,7 @@ test('judge says first that a record was cut off', async () => {
   const lines = (await readFile(path, 'utf8')).trimEnd().split('\n');
   const after = lines.findIndex((line) => line.startsWith('{"type":"planned"')) + 1;
   expect(after).toBeGreaterThan(0);
-  // As a kill leaves it: the last line is torn, and the end is missing.
+  // A killed run leaves a partial last line and no end event.
   await writeFile(path, `${lines.slice(0, after).join('\n')}\n${lines[after]?.slice(0, 40)}`);
   const ran = await place.run('judge', 'run.ndjson');
   expect(ran.stdout.split('\n')[0]).toMatch(/^TRUNCATED {2}The run record has no end: the run was killed\. \d+ of \d+ test cases have/);

@@ -26,12 +26,12 @@ afterAll(async () => {
 interface Loaded {
   /** Names of packages that were loaded from node_modules. */
   readonly packages: readonly string[];
-  /** Files of this package. */
+  /** The number of files loaded from this package. */
   readonly own: number;
   readonly stdout: string;
 }
 
-/** What one command line loads. */
+/** Runs a command line and returns the modules that it loaded. */
 async function loadedBy(...words: readonly string[]): Promise<Loaded> {
   const list = join(folder, 'loaded');
   await rm(list, { force: true });
@@ -43,7 +43,7 @@ async function loadedBy(...words: readonly string[]): Promise<Loaded> {
 }
 
 describe('a command loads only what it needs', () => {
-  test.each([['--help'], ['--version'], ['diagnose --help'], ['explain --raw node-health']])('%s: no package at all', async (line) => {
+  test.each([['--help'], ['--version'], ['diagnose --help'], ['explain --raw node-health']])('%s loads no package', async (line) => {
     const { packages, own, stdout } = await loadedBy(...line.split(' '));
     expect(stdout).not.toBe('');
     expect(packages).toEqual([]);
@@ -51,7 +51,7 @@ describe('a command loads only what it needs', () => {
     expect(own).toBeLessThan(30);
   });
 
-  test('diagnose of a cluster without stores: no driver of theirs, no test runner, no loader of own checks', async () => {
+  test('diagnose without stores loads no database driver, test runner or loader of custom checks', async () => {
     const { packages, own, stdout } = await loadedBy('diagnose', '--json');
     expect(JSON.parse(stdout)).toMatchObject({ contract: 'aisbf-0.99', spent: { completions: 0 } });
     expect(packages).toEqual(['@jmespath-community/jmespath']);

@@ -5,13 +5,13 @@ import { vi } from 'vitest';
 
 const tool = fileURLToPath(new URL('../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 
-/** A command in a pseudo-terminal of its own, as a person has it before them. */
+/** A command that runs in a pseudo-terminal, as it does for a person. */
 export interface Terminal {
-  /** All that it showed so far, without colours and movements. */
+  /** Returns the output so far, without colours and cursor movements. */
   shown(): string;
-  /** Waits until it shows that, after all that was waited for before. */
+  /** Waits until the text appears after the previous match. */
   until(text: string): Promise<void>;
-  /** Keys as they are pressed; Enter is `\r`, Ctrl-C `\x03`. */
+  /** Sends keystrokes. Enter is `\r` and Ctrl-C is `\x03`. */
   press(keys: string): void;
   /** Resolves with the exit code. */
   readonly ended: Promise<number | null>;
@@ -20,9 +20,9 @@ export interface Terminal {
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
 /**
- * Starts `aisbf-check WORDS` in one, by script of util-linux, which every Debian has; stdout goes to a file, as results do.
+ * Starts `aisbf-check WORDS` in a pseudo-terminal, using `script` from util-linux. Stdout goes to the file `stdout`.
  *
- * @param command how it is started: this repository's entry script, unless another is given
+ * @param command the program to start; the default is this repository's entry script
  */
 export function inTerminal(
   folder: string,
@@ -38,7 +38,7 @@ export function inTerminal(
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   let text = '';
-  let from = 0;
+  let searchFrom = 0;
   child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
     text += chunk;
   });
@@ -48,9 +48,9 @@ export function inTerminal(
     async until(wanted) {
       await vi.waitFor(
         () => {
-          const at = shown().indexOf(wanted, from);
-          if (at < 0) throw new Error(`It does not show ${wanted}, but:\n${shown().slice(from)}`);
-          from = at + wanted.length;
+          const index = shown().indexOf(wanted, searchFrom);
+          if (index < 0) throw new Error(`It does not show ${wanted}, but:\n${shown().slice(searchFrom)}`);
+          searchFrom = index + wanted.length;
         },
         { timeout: 40_000, interval: 20 },
       );

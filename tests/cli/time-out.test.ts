@@ -10,7 +10,7 @@ test.each([
   ['1h', 3_600_000],
 ])('%s is a duration', (text, ms) => expect(parseDuration(text)).toBe(ms));
 
-test.each(['5', 'm', '0s', '-1m', '1.5h', 'soon', ''])("'%s' is none", (text) =>
+test.each(['5', 'm', '0s', '-1m', '1.5h', 'soon', ''])("rejects '%s' as a duration", (text) =>
   expect(() => parseDuration(text)).toThrow(/90s, 5m or 1h/),
 );
 
@@ -20,7 +20,7 @@ test('by default a run may take twice its plan, and at least five minutes', () =
 });
 
 test.each(['diagnose', 'gate'])(
-  '%s ends when its time is up: what was seen is judged, the rest is skipped with that reason',
+  '%s stops at its time-out, judges the responses so far and skips the rest with that reason',
   async (command) => {
     await using place = await aWorkspace();
     await using good = await startTinyNode();
@@ -36,7 +36,7 @@ test.each(['diagnose', 'gate'])(
   },
 );
 
-test('what is no duration is a usage error', async () => {
+test('an invalid duration is a usage error', async () => {
   await using place = await aWorkspace();
   const ran = await place.run('diagnose', '--timeout', 'soon');
   expect(ran).toMatchObject({ exitCode: 64, stdout: '' });

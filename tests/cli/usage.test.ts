@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { aWorkspace } from './command-line.js';
 
-describe('a command line that asks for what is not there ends with 64, stdout empty, and a suggestion', () => {
+describe('a usage error exits 64 with a suggestion and empty stdout', () => {
   test.each([
     [['diagnos'], 'Did you mean diagnose?'],
     [['diagnose', '--jsno'], 'Did you mean --json?'],
@@ -30,7 +30,7 @@ describe('a command line that asks for what is not there ends with 64, stdout em
       'no test case is left with --check node-health --route chat-default',
     ],
     [['gate', '--check', 'node-health', '--skip', 'node-health'], 'no test case is left'],
-  ])('%j: nothing is asked', async (words, said) => {
+  ])('%j is rejected before any probe', async (words, said) => {
     await using place = await aWorkspace();
     const nodes = 'nodes:\n  - { id: north, url: "http://127.0.0.1:9" }\n';
     const identities = `identities:\n  - { id: ops, kind: global, token: "\${TINY_TOKEN}" }\n`;
@@ -41,7 +41,7 @@ describe('a command line that asks for what is not there ends with 64, stdout em
   });
 });
 
-describe('a cluster file that cannot be used ends with 78, stdout empty', () => {
+describe('an invalid cluster file exits 78 with empty stdout', () => {
   test.each(['diagnose', 'gate', 'doctor'])('%s', async (command) => {
     await using place = await aWorkspace();
     const file = await place.write('bad.yaml', 'name: tiny\nnods: []\n');
@@ -50,13 +50,13 @@ describe('a cluster file that cannot be used ends with 78, stdout empty', () => 
     expect(ran.stderr).toMatch(/bad\.yaml:2:1 .*did you mean nodes\?/);
   });
 
-  test('one that is nowhere', async () => {
+  test('a missing file', async () => {
     await using place = await aWorkspace();
     expect(await place.run('diagnose')).toMatchObject({ exitCode: 78, stdout: '', stderr: expect.stringContaining('aisbf-check.yaml') });
   });
 });
 
-test('a record that cannot be written ends with 73, stdout empty, and a stack only on demand', async () => {
+test('an unwritable record exits 73 with empty stdout, and prints a stack trace only with --debug', async () => {
   await using place = await aWorkspace();
   const file = await place.write('c.yaml', 'name: tiny\nnodes:\n  - { id: n, url: "http://127.0.0.1:9" }\n');
   const words = ['diagnose', '--cluster', file, '--record', '/dev/null/nowhere.ndjson'];
@@ -75,7 +75,7 @@ test.each([['diagnose'], ['doctor'], ['judge', 'r.ndjson'], ['nightly']])(
   },
 );
 
-test('version, help and pages go to stdout and end with 0', async () => {
+test('version, help and pages go to stdout and exit 0', async () => {
   await using place = await aWorkspace();
   expect(await place.run('--version')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+$/), stderr: '' });
   expect(await place.run('--help')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('diagnose'), stderr: '' });
@@ -87,7 +87,7 @@ test('version, help and pages go to stdout and end with 0', async () => {
   });
 });
 
-test('doctor without a cluster file looks at the machine', async () => {
+test('doctor without a cluster file checks this machine', async () => {
   await using place = await aWorkspace();
   const ran = await place.run('doctor', '--json');
   const titles: unknown = JSON.parse(ran.stdout);

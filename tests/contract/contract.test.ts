@@ -36,18 +36,18 @@ function rotation(id: string, ...providers: readonly string[]): Readonly<Record<
   return { [id]: { model_name: id, providers: members(...providers) } };
 }
 
-/** It tells its clients of a failover. */
+/** Returns a rotation that notifies clients of a failover. */
 function notifying(id: string, first: string, then: string): Readonly<Record<string, RotationJson>> {
   const [preferred, other] = [members(first), members(then)];
   const less = other.map((member) => ({ ...member, models: member.models.map((model) => ({ ...model, weight: 5 })) }));
   return { [id]: { model_name: id, notify_on_failover: true, providers: [...preferred, ...less] } };
 }
 
-/** As another provider is, but of a type that the releases cannot build. */
+/** Returns a copy of a provider with the type openai, which the releases cannot instantiate. */
 const ofTypeOpenai = (id: string, like: ProviderJson | undefined): Readonly<Record<string, ProviderJson>> =>
   like === undefined ? {} : { [id]: { ...like, id, name: id, type: 'openai' } };
 
-/** What the lab's own files lack, on the first node only. */
+/** Adds the providers and rotations that the lab's own files lack. Only the first node gets them. */
 const withMore = (setup: NodeSetup): NodeSetup => ({
   ...setup,
   providers: { ...setup.providers, ...ofTypeOpenai('contract-openai', setup.providers['alpha']) },
@@ -61,62 +61,62 @@ const withMore = (setup: NodeSetup): NodeSetup => ({
   },
 });
 
-/** Providers rest longer than those of a lab do: on a busy machine two seconds are over before the next request is asked. */
-const withLongerRest = (setup: NodeSetup): NodeSetup => ({
+/** Extends the providers' cooldown. On a busy machine the lab's 2 seconds would pass before the next request is sent. */
+const withLongerCooldown = (setup: NodeSetup): NodeSetup => ({
   ...setup,
   providers: Object.fromEntries(Object.entries(setup.providers).map(([id, one]) => [id, { ...one, default_error_cooldown: 6 }])),
 });
 
-async function standing(one: Kind): Promise<Subject> {
-  const lab = await startLab(one.options);
-  const subject = new Subject(lab, one);
+async function startSubject(kind: Kind): Promise<Subject> {
+  const lab = await startLab(kind.options);
+  const subject = new Subject(lab, kind);
   subject.first.setup.put('contract', withMore);
   for (const node of lab.nodes) {
-    node.setup.put('rest', withLongerRest);
+    node.setup.put('rest', withLongerCooldown);
     node.setup.put('spares', withSpares);
   }
   await Promise.all(lab.nodes.map((node) => node.restart()));
   return subject;
 }
 
-/** One suite, asked of fake and of released nodes alike: a difference is a defect of the fake, or of what is said to be the contract. */
+/** The same suite runs on fake and on released nodes. A difference is a defect of the fake or of the documented contract. */
 describe.each([
   ...kinds.map((one) => [one, 'users'] as const),
-  // As shipped these cannot open MySQL: everything but what needs a user.
+  // These releases cannot open MySQL as shipped, so tests that need a user are omitted.
   ...brokenKinds.map((one) => [one, 'no users'] as const),
-])('the contract', (one, users) => {
-  describe(`kept by ${kindName(one)}`, { timeout: REAL_TIMEOUT_MS }, () => {
-    if (one.kind === 'real') oneAtATime();
+])('the contract', (kind, users) => {
+  describe(`kept by ${kindName(kind)}`, { timeout: REAL_TIMEOUT_MS }, () => {
+    if (kind.kind === 'real') oneAtATime();
     let subject: Subject | undefined;
     beforeAll(async () => {
-      subject = await standing(one);
+      subject = await startSubject(kind);
     }, REAL_TIMEOUT_MS);
     afterAll(() => subject?.lab.stop(), REAL_TIMEOUT_MS);
 
-    const sent = (): Subject => {
-      if (subject === undefined) throw new Error('the lab does not stand');
+    const getSubject = (): Subject => {
+      if (subject === undefined) throw new Error('the lab is not running');
       return subject;
     };
-    readOnlyContract(sent);
-    verifyContract(sent);
-    if (users === 'users') authContract(sent);
-    listingsContract(sent, users);
-    chatContract(sent, users);
-    if (users === 'users') pathsContract(sent);
-    toolsContract(sent);
-    streamsContract(sent);
-    cacheContract(sent, users);
-    rotationContract(sent);
-    failuresContract(sent, users);
-    releasesContract(sent);
-    shippedContract(sent);
-    otherCallsContract(sent, users);
-    embeddingsContract(sent, users);
-    mcpContract(sent, users);
-    if (users === 'users') usageContract(sent);
-    if (users === 'users') dashboardContract(sent);
-    if (users === 'no users') withoutMysqlContract(sent);
-    settingsContract(sent);
-    fallbacksContract(sent, users);
+    readOnlyContract(getSubject);
+    verifyContract(getSubject);
+    if (users === 'users') authContract(getSubject);
+    listingsContract(getSubject, users);
+    chatContract(getSubject, users);
+    if (users === 'users') pathsContract(getSubject);
+    toolsContract(getSubject);
+    streamsContract(getSubject);
+    cacheContract(getSubject, users);
+    rotationContract(getSubject);
+    failuresContract(getSubject, users);
+    releasesContract(getSubject);
+    shippedContract(getSubject);
+    otherCallsContract(getSubject, users);
+    embeddingsContract(getSubject, users);
+    mcpContract(getSubject, users);
+    if (users === 'users') usageContract(getSubject);
+    if (users === 'users') dashboardContract(getSubject);
+    if (users === 'no users') withoutMysqlContract(getSubject);
+    settingsContract(getSubject);
+    fallbacksContract(getSubject, users);
   });
 });

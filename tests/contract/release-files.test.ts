@@ -61,7 +61,7 @@ describe('a new release is one file', () => {
   const added: AisbfRelease = { release: '0.99.200', supported: true, default: false, quirks: ['tier-fails', 'mysql-unusable'] };
   const releases = [...RELEASES, added];
 
-  it('the contract and the fake node take its quirks from there', () => {
+  it('the contract and the fake node read its quirks from that file', () => {
     expect([...quirksOf('0.99.200', releases)]).toEqual(added.quirks);
     expect(shippedQuirks('0.99.200', releases)).toEqual(added.quirks);
     expect(releaseLike('0.99.199', releases)).toEqual(RELEASES.at(-1));
@@ -82,14 +82,14 @@ describe('a new release is one file', () => {
     expect(() => shippedQuirks('0.99.200', typo)).toThrow(/does not know the quirk tier-fail of releases\/0\.99\.200\.json/);
   });
 
-  it('as the default it takes the mark from another', () => {
+  it('it can become the default only if no other release is marked as the default', () => {
     const marked = { ...added, default: true };
     expect(() => defaultOf([...RELEASES, marked])).toThrow(/more than one/);
     expect(defaultOf([...RELEASES.map((one) => ({ ...one, default: false })), marked])).toBe('0.99.200');
     expect(releaseBefore('0.99.200', releases)).toBe(RELEASES.at(-1)?.release);
   });
 
-  /** An example in a text for a person is no list. */
+  /** Matches a version, except one that a message gives as an example. */
   const VERSION = /(?<!such as '|e\.g\. |for example )\b0\.99\.\d+\b/;
 
   test('no other file of the program, its scripts or its workflows names a release', () => {

@@ -6,7 +6,7 @@ import { REAL_TIMEOUT_MS } from '../lab/released/released.js';
 import { AS_ALICE, verify } from './support/command.js';
 import { nodeKinds } from './support/kinds.js';
 
-describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { timeout: REAL_TIMEOUT_MS }, (nodeKind) => {
+describe.each(nodeKinds)('aisbf-check contract verify on a %s node', { timeout: REAL_TIMEOUT_MS }, (nodeKind) => {
   if (nodeKind === 'real') oneAtATime();
   let lab: Lab;
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { ti
   const tokens = () => ({ global: lab.token('ops'), user: lab.token('alice') });
   const url = (index: number): string => lab.nodes[index]?.url ?? '';
 
-  it('writes no row, reaches no provider and freezes nothing', async () => {
+  it('writes no row and reaches no provider', async () => {
     const { schema } = lab.spec.environments.production;
     const state = async () => [
       await lab.mysql.root(`SELECT COUNT(*) AS n FROM ${schema}.token_usage`),
@@ -32,35 +32,35 @@ describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { ti
     expect(await state()).toEqual(before);
   });
 
-  it('one that lets anybody in departs: 1, with what it shows instead', async () => {
+  it('exits 1 on a node with authentication disabled, and prints the actual response', async () => {
     const { stdout, exitCode } = await verify(tokens(), '--url', url(1), ...AS_ALICE);
     expect(stdout).toMatch(/✗ GET \/health without a token/);
     expect(stdout).toMatch(/here: {4}200 \{"status":"ok"\}/);
     expect(exitCode).toBe(1);
   });
 
-  it('a token of a user that it does not know is one departure, and makes it no other release', async () => {
+  it('an unknown user token is one difference, and does not change the detected release', async () => {
     const { stdout, exitCode } = await verify({ ...tokens(), user: 'no-such-token' }, '--url', url(0), ...AS_ALICE);
     expect(stdout).toMatch(/ behaves like AISBF 0\.99\.87: /);
     expect(stdout).toContain('it treats the token of --user-token like a made-up one');
     expect(exitCode).toBe(1);
   });
 
-  it('a name that is not whose token it is departs in the words for that', async () => {
+  it("a username that does not match the token is a difference, shown with the node's error", async () => {
     const { stdout, exitCode } = await verify(tokens(), '--url', url(0), '--user-token', tokens().user, '--username', 'bob');
     expect(stdout).toMatch(/✗ a user's own path.*\n.*\n {4}here: {4}403 \{"error":"You can only access your own/);
     expect(exitCode).toBe(1);
   });
 
   it.each([
-    ['that nobody has', (): string => 'no-such-token', 'it does not know the token'],
-    ["of a user's", (): string => tokens().user, "the token is a user's"],
-  ] as const)('a global token %s: nothing is compared, and it says why', async (_whose, token, said) => {
+    ['that is unknown', (): string => 'no-such-token', 'it does not know the token'],
+    ['that belongs to a user', (): string => tokens().user, "the token is a user's"],
+  ] as const)('compares nothing with a global token %s, and says why', async (_whose, token, said) => {
     const ran = await verify({ ...tokens(), global: token() }, '--url', url(0), ...AS_ALICE);
     expect(ran).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringContaining(said) });
   });
 
-  it('the address of a balancer before nodes that differ: it says that there is more than one, and blames none', async () => {
+  it('reports that several nodes are behind a balancer if they differ, and lists no difference', async () => {
     const { stdout, exitCode } = await verify(tokens(), '--url', lab.balancer.url, ...AS_ALICE);
     expect(stdout).toMatch(/ behaves like AISBF 0\.99\.87: /);
     expect(stdout).toMatch(/\? \d+ not seen because its responses vary: several nodes are behind this address/);
@@ -68,7 +68,7 @@ describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { ti
     expect(exitCode).toBe(2);
   });
 
-  it('a balancer that takes the token out is told from a node that does not know it', async () => {
+  it('distinguishes a balancer that drops the token from a node that rejects it', async () => {
     lab.balancer.upstreams.put('one', (upstreams) => upstreams.slice(0, 1));
     lab.balancer.dropRequestHeader('authorization');
     const ran = await verify(tokens(), '--url', lab.balancer.url);
@@ -77,7 +77,7 @@ describe.each(nodeKinds)('aisbf-check contract verify, asked of a %s node', { ti
     expect(ran).toMatchObject({ exitCode: 2, stdout: '', stderr: expect.stringContaining('the token did not reach it') });
   });
 
-  it('no secret is in what it prints', async () => {
+  it('prints no secret', async () => {
     const { stdout, stderr } = await verify(tokens(), '--url', url(1), ...AS_ALICE);
     for (const secret of Object.values(tokens())) expect(stdout + stderr).not.toContain(secret);
   });

@@ -32,12 +32,12 @@ test('every citation of the measured notes leads to a section that exists', () =
   const citing = sources.map((file) => ({ file, text: read(file) })).filter(({ text }) => text.includes('docs/internals/aisbf '));
   expect(citing.length).toBeGreaterThan(30);
   expect(citing.flatMap(({ file, text }) => missing(citedIn(text)).map((reference) => `${file}: ${reference}`))).toEqual([]);
-  // What is written otherwise would be checked by nobody.
+  // A citation in any other form would go unchecked.
   const unread = /docs\/internals\/aisbf (?!\$\{|\d|D\d)/;
   expect(citing.filter(({ text }) => unread.test(text)).map(({ file }) => file)).toEqual([]);
 });
 
-test('so does every fact of the contract, the fake node and the conformance suite', () => {
+test('every fact of the contract, the fake node and the conformance suite cites a section that exists', () => {
   const facts = [
     ...Object.values(releasedEndpoints),
     ...releasedAccess,

@@ -24,10 +24,10 @@ interface Shown {
   readonly words: readonly string[];
 }
 
-/** Blocks of a shell as indented code; a line of prose may begin with the program's name too. */
+/** Converts shell blocks to indented code, to distinguish them from prose that begins with the program's name. */
 const indented = (text: string): string => text.replace(/^```sh\n([\s\S]*?)^```$/gm, (_, script: string) => script.replace(/^/gm, '    '));
 
-/** Command lines in code: `aisbf-check COMMAND ...`, up to what ends a command of a shell. */
+/** Every `aisbf-check COMMAND ...` in the code of a page, up to the end of the shell command. */
 const shown: readonly Shown[] = pages.flatMap((page) =>
   [...indented(read(page)).matchAll(/(?:^ {4}|`|-- |npx --no-install )aisbf-check ([a-z]+)((?: [^`\n|>#;&]*)?)/gm)].map(
     ([, command = '', rest = '']) => {
@@ -42,7 +42,7 @@ const valuesOf = (option: string, of: readonly Shown[]): readonly string[] =>
 describe('the commands in the pages', () => {
   const commands = [...new Set(shown.map(({ command }) => command))];
 
-  test('are many', () => expect(shown.length).toBeGreaterThan(40));
+  test('are found by this test', () => expect(shown.length).toBeGreaterThan(40));
 
   test.each(commands)('%s is a command with the options that are shown', async (command) => {
     await using place = await aWorkspace();
@@ -69,7 +69,7 @@ describe('the commands in the pages', () => {
   });
 });
 
-test('the playbook has a row for each symptom: a command, findings of that symptom, and a fault that is built to show it', () => {
+test('the playbook has a row for each symptom, with a command, its findings and a fault that shows it', () => {
   const table = read('docs/playbook.md');
   const faults = read('docs/faults.md');
   for (const [name, symptom] of Object.entries(SYMPTOM_WORDS)) {

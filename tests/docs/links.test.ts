@@ -13,7 +13,7 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 let folder: string;
 let files: ReadonlySet<string>;
-/** A file of the package, or a folder that has files. */
+/** Returns true if the package has this file, or files in this folder. */
 const isThere = (path: string): boolean => {
   const plain = path.replace(/\/$/, '');
   return files.has(plain) || [...files].some((file) => file.startsWith(`${plain}/`));
@@ -41,9 +41,9 @@ test('every link of a packed page leads to a packed file', () => {
   expect(dead).toEqual([]);
 });
 
-/** Roots of this repository; what is below them is in the package, or the page says that it is not. */
+/** Matches a path in this repository. The package must contain it, or the page must say that it is in the source repository. */
 const PATH = /`((?:packages|src|tests|scripts|fixtures|examples|docs|schema|docker|releases|\.ci|\.github)\/[^`\s<]*)`/g;
-/** Stands for many files: `releases/VERSION.json`. */
+/** Matches a placeholder in a path, as in `releases/VERSION.json`. */
 const PLACEHOLDER = /\b(VERSION|NAME|ID)\b/;
 
 test('every link of a page in the repository leads to a file', async () => {
@@ -71,7 +71,7 @@ test('a page that names files of the source repository says so', () => {
   expect(silent).toEqual([]);
 });
 
-test('the program names no page by its path, which is below node_modules, and each page that it names is there', () => {
+test('messages refer to pages by an existing id, never by a path', () => {
   const sources = readdirSync(join(root, 'packages/aisbf-check/src'), { recursive: true, encoding: 'utf8' }).filter(
     (path) => path.endsWith('.ts') && !path.endsWith('.test.ts'),
   );

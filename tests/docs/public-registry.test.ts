@@ -19,7 +19,7 @@ const FETCHES = [
 ];
 const fetchesOurName = (line: string): boolean => FETCHES.some((pattern) => pattern.test(line));
 
-/** Everything that users run, copy or read. Tests may name what is refused. */
+/** The files that users run, copy or read. Tests are excluded, because they may quote forbidden commands. */
 const files = execaSync('git', ['ls-files'], { cwd: root, lines: true }).stdout.filter(
   (file) => !/^(tests|fixtures)\/|\.(test\.ts|png)$/.test(file),
 );

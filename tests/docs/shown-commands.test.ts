@@ -12,23 +12,23 @@ const TIMEOUT_MS = 600_000;
 /** `AISBF_CHECK_WRITE_DOCS=1` puts what the commands print now into the pages, instead of comparing. */
 const writes = process.env['AISBF_CHECK_WRITE_DOCS'] === '1';
 
-/** What is shown already stays where only its numbers would change. */
+/** Keeps the shown output if only its numbers would change. */
 function newOutput({ output }: ShownCommand, printed = output): string {
   const same = missingLines(output, printed).length === 0 && (output.includes('\n...') || missingLines(printed, output).length === 0);
   return same && output !== '...' ? output : printed;
 }
 
-/** Labs of a page; nightly runs and `npm run update -- outputs` take them all. */
+/** An ordinary run draws this many labs of a page. Nightly runs and `npm run update -- outputs` take them all. */
 const SAMPLE = 2;
 const seed = scenarioSeed();
 
-/** Clients that a reader has, and a small image may not. */
+/** The clients that the pages use and that are not installed here. */
 const lacking = ['curl', 'mysql', 'redis-cli'].filter((name) => spawnSync(name, ['--version']).error !== undefined);
 
-describe('what a page shows', () => {
+describe('a command shown in a page', () => {
   const page = 'x\n<!-- lab: --fault node-down:aisbf-2 -->\n```sh\na | b\n```\n\n```text\none 12 ms\n...\nlast\n```\nend\n';
 
-  it('is a command, its lab and its output', () => {
+  it('is parsed with its lab and its output', () => {
     expect(shownCommands(page)).toEqual([
       { inLab: true, faults: ['node-down:aisbf-2'], contract: 'aisbf-0.99', script: 'a | b', output: 'one 12 ms\n...\nlast' },
     ]);

@@ -14,7 +14,7 @@ test('the guide to specs names every key', () => {
   expect(keys.filter((key) => !page.includes(`\`${key}\``))).toEqual([]);
 });
 
-test('its ten recipes pass on a healthy lab', { timeout: 180_000 }, async () => {
+test('the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 }, async () => {
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'as JSON' }, json: { status: 'shipped' } },

@@ -15,7 +15,7 @@ const INDENTED = /^ {4}.*$/gm;
 const INLINE = /`[^`]*`/g;
 const LINK_TARGET = /\]\([^)]*\)/g;
 
-/** What a page says in words: no code, no targets of links, no table that a tool writes. */
+/** Returns the prose of a page, without code, link targets and generated tables. */
 const pageText = (markdown: string): string =>
   [GENERATED, FENCED, INDENTED, INLINE].reduce((text, code) => text.replaceAll(code, ' '), markdown).replaceAll(LINK_TARGET, ']');
 
@@ -29,7 +29,7 @@ beforeAll(async () => {
   files = stdout.split('\n');
 });
 
-/** What a text says that none of ours should, each with what to say instead. */
+/** Returns the forbidden phrases in a text, each with its context and its replacement. */
 const found = (file: string, text: string, phrases: readonly ForbiddenPhrase[]): readonly string[] =>
   phrases.flatMap(({ phrase, instead }) => {
     const match = phrase.exec(text);
@@ -38,7 +38,7 @@ const found = (file: string, text: string, phrases: readonly ForbiddenPhrase[]):
     return [`${file}: "${match[0]}" in "${around}" (better: ${instead})`];
   });
 
-describe('plain words', () => {
+describe('no forbidden phrase occurs', () => {
   test('in the strings of the program', () => {
     const sources = files.filter((file) => /^packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/.test(file));
     expect(sources.length).toBeGreaterThan(300);
@@ -67,7 +67,7 @@ describe('plain words', () => {
   });
 });
 
-test('comments, names and modules are no strings', () => {
+test('stringLiterals ignores comments, names and module names', () => {
   const source = [
     "import { a } from 'to blame';",
     '// now and then',

@@ -8,7 +8,7 @@ export interface Pems {
   readonly key: string;
 }
 
-/** A certificate for that name or address that vouches for itself, made so many days ago and good for 30. */
+/** Returns a self-signed certificate for a name or address. It was issued `ageDays` ago and is valid for 30 days. */
 export function certificateFor(name: string, ageDays: number): Pems {
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - ageDays * DAY_MS });
   const altNames = [name === '127.0.0.1' ? { type: 7, ip: name } : { type: 2, value: name }];

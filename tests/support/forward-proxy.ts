@@ -7,23 +7,23 @@ import type { Duplex } from 'node:stream';
 import type { Pems } from './certificates.js';
 
 export interface ForwardProxyOptions {
-  /** Where it finds a host: `node-1.example.test:80` is a port of this machine. A host that is not named it does not know. */
+  /** Maps each host, such as `node-1.example.test:80`, to a local port. The proxy responds 502 for other hosts. */
   readonly hosts: Readonly<Record<string, number>>;
-  /** `user:password` that it demands. */
+  /** The `user:password` that the proxy requires. */
   readonly login?: string;
-  /** Status by which it refuses whatever it is asked. */
+  /** If set, the proxy rejects every request with this status. */
   readonly refuses?: number;
-  /** Headers of its own errors, as Squid and others send. */
+  /** The headers of the proxy's own error responses, like those of Squid. */
   readonly says?: Readonly<Record<string, string>>;
-  /** Present: it is itself asked over TLS. */
+  /** If set, clients connect to the proxy over TLS. */
   readonly tls?: Pems;
 }
 
-/** A real HTTP proxy on loopback: CONNECT, and requests in absolute form. Nothing that it is asked for leaves this machine. */
+/** A real HTTP proxy on loopback, for CONNECT and for requests in absolute form. No request leaves this machine. */
 export interface ForwardProxy extends AsyncDisposable {
   readonly url: string;
   readonly port: number;
-  /** All that it was asked for, as `CONNECT host:443` and `GET http://host/path`. */
+  /** The requests that it received, as `CONNECT host:443` or `GET http://host/path`. */
   readonly asked: readonly string[];
 }
 
@@ -31,16 +31,16 @@ type Status = number | undefined;
 
 export async function startForwardProxy(options: ForwardProxyOptions): Promise<ForwardProxy> {
   const { hosts, login, refuses, says = {}, tls } = options;
-  const sent: string[] = [];
+  const receivedRequests: string[] = [];
   const sockets = new Set<Duplex>();
-  const wanted = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
+  const expectedAuthorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`;
   const refusal = ({ headers }: IncomingMessage, port: number | undefined): Status => {
-    if (wanted !== undefined && headers['proxy-authorization'] !== wanted) return 407;
+    if (expectedAuthorization !== undefined && headers['proxy-authorization'] !== expectedAuthorization) return 407;
     return refuses ?? (port === undefined ? 502 : undefined);
   };
 
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
-    sent.push(`${request.method} ${request.url}`);
+    receivedRequests.push(`${request.method} ${request.url}`);
     const url = new URL(request.url ?? '', 'http://not-absolute.invalid');
     const port = hosts[`${url.hostname}:${url.port || '80'}`];
     const status = refusal(request, port);
@@ -50,7 +50,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
     }
     const { 'proxy-authorization': _, ...headers } = request.headers;
     const path = `${url.pathname}${url.search}`;
-    // As the standard demands it, Host is that of the address, whatever was sent.
+    // The standard requires a proxy to replace the Host header with the host of the URL.
     const forwarded = send(
       { host: '127.0.0.1', port, path, method: request.method, headers: { ...headers, host: url.host }, agent: false },
       (received) => {
@@ -63,7 +63,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
   };
 
   const onConnect = (request: IncomingMessage, client: Duplex, head: Buffer): void => {
-    sent.push(`CONNECT ${request.url}`);
+    receivedRequests.push(`CONNECT ${request.url}`);
     client.on('error', () => client.destroy());
     const port = hosts[request.url ?? ''];
     const status = refusal(request, port);
@@ -91,7 +91,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
   return {
     url: `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${address.port}`,
     port: address.port,
-    asked: sent,
+    asked: receivedRequests,
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
       server.close();
@@ -100,7 +100,7 @@ export async function startForwardProxy(options: ForwardProxyOptions): Promise<F
   };
 }
 
-/** An IPv4 address of this machine that is not loopback; undefined where it has none. What is sent to it stays on this machine. */
+/** Returns an IPv4 address of this machine that is not loopback, if it has one. Requests to it stay on this machine. */
 export const ownAddress = (): string | undefined =>
   Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import type { Expected } from '../../packages/lab/src/lab.js';
 
 /**
- * Where the record of a lab with several faults goes if AISBF_CHECK_RECORDS names a folder, with what is true of it beside it, for
- * `npm run corpus -- --add`.
+ * Returns the path for the record of a lab with several faults, if AISBF_CHECK_RECORDS names a folder. It also writes the expected results
+ * there, for `npm run corpus -- --add`.
  *
- * @param faults as `node-down:aisbf-2`
- * @param expected of each of them
+ * @param faults names such as `node-down:aisbf-2`
+ * @param expected the expected result of each fault
  */
 export async function keptRecord(faults: readonly string[], expected: readonly Expected[]): Promise<string | undefined> {
   const folder = process.env['AISBF_CHECK_RECORDS'];

@@ -6,15 +6,15 @@ import { caseId } from '../../packages/aisbf-check/src/model/case-id.js';
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
 import { type RunChecksOptions, type RunChecksResult, runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
 
-/** What a person would see of it. */
+/** Returns the parts of a result that a user sees. */
 const textOf = ({ status, code, reason }: TestResult): string => `${status} ${code}: ${reason}`;
 
-/** Runs checks, and demands that the record gives the very results that the run had. */
+/** Runs checks, and asserts that judging the record gives the same results as the live run. */
 export async function runAndReplay(options: RunChecksOptions): Promise<RunChecksResult> {
   const live = new Map<string, string>();
   const result = await runChecks({ ...options, onJudged: (testCase, result) => void live.set(caseId(testCase), textOf(result)) });
   const { observer: _, ...ended } = result.view.record.ended ?? {};
-  // Without what the run knew of its own machine: the diagnosis takes results back for that.
+  // The observations of this machine and the repeats are omitted, because the diagnosis revises results with them.
   const { repeated: __, ...once } = result.view.record;
   const replayed = judgeRecord({ ...once, ...('type' in ended ? { ended } : {}) }, allChecks, contractOf);
   expect(Object.fromEntries(replayed.cells.map(({ id, verdict }) => [id, textOf(verdict)]))).toEqual(Object.fromEntries(live));

@@ -1,8 +1,8 @@
 import { parseDocument } from 'yaml';
 
 /**
- * A cluster file whose nodes are observed for no longer than the checks need by themselves. A run that may spend lasts ten seconds otherwise, to see
- * nodes that go down and come back: those faults are tested with the usual file.
+ * Returns the cluster file without a minimum observation time. By default a run that may spend lasts 10 seconds, to see nodes that go down
+ * and come back. Tests of those faults use the unchanged file.
  */
 export function observedBriefly(clusterFile: string): string {
   const document = parseDocument(clusterFile);

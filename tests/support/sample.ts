@@ -4,13 +4,13 @@ import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
 export const isWhole = (): boolean => process.env['AISBF_CHECK_SAMPLE'] === 'all';
 
 /**
- * So many of these, drawn by the seed, in their own order; all of them in a nightly run. Another seed draws others, so that in time a gate
- * sees them all. Print the seed beside what was drawn.
+ * Draws `count` items by the seed and keeps their order. A nightly run takes all items. Different seeds cover all items over time, so print
+ * the seed with the sample.
  */
-export function drawn<T>(from: readonly T[], count: number, seed: number): readonly T[] {
-  if (isWhole() || from.length <= count) return from;
+export function drawn<T>(items: readonly T[], count: number, seed: number): readonly T[] {
+  if (isWhole() || items.length <= count) return items;
   const random = seededRandom(seed);
-  return from
+  return items
     .map((one, index) => ({ one, index, at: random() }))
     .toSorted((left, right) => left.at - right.at)
     .slice(0, count)

@@ -1,7 +1,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** What takes minutes, the longest first; everything else is done beside it. `npm test` ends with what took longest. */
-const SLOW = [
+/** The files that take minutes, slowest first. `npm test` prints the slowest files at its end. */
+const SLOW_PATHS = [
   'tests/lab/released/faults',
   'tests/lab/containers/faults',
   'tests/package/install/from-git',
@@ -25,11 +25,11 @@ const SLOW = [
 ] as const;
 
 const rank = ({ moduleId }: TestSpecification): number => {
-  const found = SLOW.findIndex((folder) => moduleId.includes(`/${folder}`));
-  return found === -1 ? SLOW.length : found;
+  const found = SLOW_PATHS.findIndex((folder) => moduleId.includes(`/${folder}`));
+  return found === -1 ? SLOW_PATHS.length : found;
 };
 
-/** Starts the long files first, so that no worker sits idle while another is at the last long one. */
+/** Starts the slow files first, so that no worker is idle while another runs the last slow file. */
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const usual = await super.sort(files);

@@ -30,13 +30,13 @@ export async function packInto(folder: string): Promise<Readonly<Record<PackageN
   };
 }
 
-/** For a command of npm's that may reach a registry: the authorities that vitest.config.ts takes from everything else. */
+/** Returns the environment for an npm command that may reach a registry. It restores the CA certificates that vitest.config.ts removes. */
 export const npmEnv = (): Readonly<Record<string, string>> => ({ NODE_EXTRA_CA_CERTS: process.env['AISBF_CHECK_NPM_CA_CERTS'] ?? '' });
 
-/** Installs packages into a project as a user does: tarballs by path, others by the range that this repository has tried. */
+/** Installs packages into a project as a user does: tarballs by path, and others by a version range. */
 export async function install(project: string, ...packages: readonly string[]): Promise<void> {
   await execa('npm', ['install', ...OFFLINE_FRIENDLY, ...packages], { cwd: project, env: npmEnv() });
 }
 
-/** What a project needs beside aisbf-check for a Vitest suite of its own, with Allure. */
+/** The packages that a project needs in addition to aisbf-check for its own Vitest suite with Allure. */
 export const VITEST = ['vitest@4', 'allure-vitest@3', 'allure-js-commons@3'] as const;

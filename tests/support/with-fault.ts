@@ -5,20 +5,20 @@ import type { Expected, Lab, TargetedFault } from '../../packages/lab/src/lab.js
 import { judgeFault } from '../../packages/lab/src/score/judge-fault.js';
 import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 
-/** Does the work while the fault `ID[:TARGET]` is in force. */
+/** Runs `work` while the fault `ID[:TARGET]` is injected. */
 export function withFault<T>(lab: Lab, name: string, work: () => Promise<T>): Promise<T> {
   const { fault, place } = findFault(name, lab.spec);
   return withFaults([fault.on(lab, place)], work, { provesAbsence: false });
 }
 
-const RIGHT = { detected: true, culprit: true, layer: true, fix: true, symptom: true, exitCode: true, falseBlame: 0 };
+const CORRECT_DIAGNOSIS = { detected: true, culprit: true, layer: true, fix: true, symptom: true, exitCode: true, falseBlame: 0 };
 
-/** The diagnosis has that finding and no other, by the same comparison as `aisbf-check score`. */
+/** Asserts that the diagnosis has the expected finding and no other, with the same comparison as `aisbf-check score`. */
 export async function expectFound(lab: Lab, expected: Expected): Promise<void> {
   const { found, ...judged } = judgeFault(await diagnoseLab(lab), expected);
-  expect(judged, `expected ${JSON.stringify(expected)}, found: ${found.join('; ')}`).toEqual(RIGHT);
+  expect(judged, `expected ${JSON.stringify(expected)}, found: ${found.join('; ')}`).toEqual(CORRECT_DIAGNOSIS);
 }
 
-/** Injects, proves, diagnoses, compares, reverts and proves. */
+/** Injects a fault, asserts its diagnosis and reverts it. Both the injection and the revert are proven. */
 export const expectDiagnosed = (lab: Lab, fault: TargetedFault): Promise<void> =>
   withFaults([fault], () => expectFound(lab, fault.expected));

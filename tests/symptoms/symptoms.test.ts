@@ -16,7 +16,7 @@ const scenarios = (await Promise.all(files.map((file) => readScenario(join(FOLDE
   // Scenarios with the same cluster share a lab if they follow each other.
   .toSorted((left, right) => JSON.stringify(left.cluster).localeCompare(JSON.stringify(right.cluster)));
 
-/** The labs run in containers where a Docker engine answers. */
+/** The labs run in containers if a Docker engine is available. */
 const runner = new ScenarioRunner({ engine: 'auto', runChecks: runUntilNotBusy });
 afterAll(() => runner.stop());
 

@@ -10,7 +10,7 @@ import { startFakeAisbf } from '../../../packages/fake-aisbf/src/index.js';
 const bin = fileURLToPath(new URL('../../../packages/fake-aisbf/bin/fake-aisbf.js', import.meta.url));
 const startedSchema = z.object({ url: z.string(), globalToken: z.string(), models: z.array(z.string()) });
 
-/** Nothing may be written anywhere: home, temporary files and the folder are this one. */
+/** This folder is the home, the temporary and the working directory, so a test can see that nothing was written. */
 let folder: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'fake-aisbf-cli-'));
@@ -26,7 +26,7 @@ const command = (...words: readonly string[]) =>
     timeout: 60_000,
   });
 
-/** Starts a node, and interrupts it after the work as Ctrl-C does. */
+/** Starts a node, runs `work`, and then interrupts the node as Ctrl-C does. */
 async function whileRunning(words: readonly string[], last: string, work: (output: string) => Promise<void>) {
   const child = command('--port', '0', ...words);
   let output = '';
@@ -40,7 +40,7 @@ async function whileRunning(words: readonly string[], last: string, work: (outpu
   return child;
 }
 
-test('prints a command that works, and ends clean on Ctrl-C', async () => {
+test('prints a working curl command, and exits cleanly on Ctrl-C', async () => {
   const { exitCode, stderr } = await whileRunning([], 'Ctrl-C', async (output) => {
     const curl = output.slice(output.indexOf('curl'), output.indexOf('Ctrl-C'));
     const { stdout } = await execa('sh', ['-c', curl]);
@@ -54,7 +54,7 @@ test('prints a command that works, and ends clean on Ctrl-C', async () => {
   expect(await readdir(folder)).toEqual([]);
 });
 
-test('--json, --model, --behave and --no-cache', async () => {
+test('accepts --json, --model, --behave and --no-cache', async () => {
   const words = ['--json', '--model', 'rotation/support', '--behave', 'same-text:Yes', '--behave', 'alpha=400', '--no-cache'];
   const { exitCode } = await whileRunning(words, '}', async (output) => {
     const { url, globalToken, models } = startedSchema.parse(JSON.parse(output));
@@ -86,7 +86,7 @@ describe('errors', () => {
   });
 });
 
-test('record writes what a node responds, by topic', async () => {
+test("record writes a node's responses into one file for each topic", async () => {
   await using node = await startFakeAisbf();
   const { exitCode, stderr } = await command('record', '--url', node.url, '--topic', 'auth', '--out', 'recorded');
   expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: expect.stringMatching(/^auth: \d+ recorded$/) });

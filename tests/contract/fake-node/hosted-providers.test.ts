@@ -5,7 +5,7 @@ import type { Behaviour } from '../../../packages/fake-aisbf/src/upstreams/behav
 import { startProvider } from '../../../packages/fake-aisbf/src/upstreams/provider-server.js';
 import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
 
-/** Providers in the node's process must look to it like those behind a port. */
+/** Providers that run in the node's process must behave like providers behind a port. */
 
 const behaviours: readonly Behaviour[] = [
   { kind: 'answer' },
@@ -18,7 +18,7 @@ const behaviours: readonly Behaviour[] = [
   { kind: 'refuse' },
 ];
 
-/** What a node makes of one call; times differ. */
+/** Returns the result of one call as a node sees it, without timestamps. */
 async function outcome(client: UpstreamClient, url: string, stream: boolean): Promise<unknown> {
   const body = { model: 'm1', stream, messages: [{ role: 'user', content: 'Hello' }] };
   const call = { provider: 'alpha', method: 'POST', url: `${url}/v1/chat/completions`, body, timeoutMs: 5000 } as const;
@@ -29,7 +29,7 @@ async function outcome(client: UpstreamClient, url: string, stream: boolean): Pr
       return { status, text: told(text), retryAfter: header('retry-after') };
     }
     const { status, body: pieces } = await client.open(call);
-    // A network may join pieces.
+    // The network may merge chunks, so they are compared as one text.
     let seen = '';
     try {
       for await (const piece of pieces) seen += told(piece.toString('utf8'));
@@ -57,7 +57,7 @@ describe.each([false, true])('stream: %s', (stream) => {
   });
 });
 
-test('a provider that takes too long has timed out', async () => {
+test('a call to a provider that hangs times out', async () => {
   const { client, behave } = hostProviders({ ids: ['alpha'], pause: async () => undefined, log: () => undefined });
   behave({ kind: 'hang' });
   const call = { provider: 'alpha', method: 'POST', url: '/v1/chat/completions', body: {}, timeoutMs: 50 } as const;

@@ -25,24 +25,24 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-test('health is open, the version is not', async () => {
+test('/health needs no token, but /version does', async () => {
   expect(await read(node, '/health', 'none')).toMatchObject({ status: 200, json: { status: 'ok' } });
   expect(await read(node, '/version', 'none')).toMatchObject({ status: 401 });
   expect(await read(node, '/version', 'user')).toMatchObject({ json: { error: 'User tokens cannot access global endpoints.' } });
 });
 
-test.each(['rotation:rr', 'rotation/rr', 'autoselect:auto1', 'ol1:m1', 'ol1/m1'])('%s is understood', async (model) => {
+test.each(['rotation:rr', 'rotation/rr', 'autoselect:auto1', 'ol1:m1', 'ol1/m1'])('accepts the model %s', async (model) => {
   expect(await say(node, model)).toMatchObject({ status: 200 });
   expect(await say(node, model, asRoot)).toMatchObject({ status: 200 });
 });
 
-test('users have their rotations, whatever their tier', async () => {
+test("serves a user's rotations regardless of the tier", async () => {
   expect(await say(node, 'user-rotation:myrot', asAlice)).toMatchObject({ status: 200, json: { model: 'myp/m1' } });
   expect(await read(node, '/api/u/bob/rotations', 'user-tiered')).toMatchObject({ status: 200 });
 });
 
 describe('the documented tables', () => {
-  test('are there, providers filled from the file', async () => {
+  test('exist, and providers is filled from the file', async () => {
     expect(await cluster.mysql.root('SELECT name, type, enabled FROM playbook.providers ORDER BY id LIMIT 2')).toEqual([
       { name: 'ol1', type: 'ollama', enabled: 1 },
       { name: 'ol2', type: 'ollama', enabled: 1 },
@@ -52,7 +52,7 @@ describe('the documented tables', () => {
     ]);
   });
 
-  test('the released schema has neither', async () => {
+  test('are not in the released schema', async () => {
     await expect(cluster.mysql.root('SELECT name FROM aisbf_prod.providers')).rejects.toThrow(/providers' doesn't exist/);
     await expect(cluster.mysql.root('SELECT tier FROM aisbf_prod.users')).rejects.toThrow(/Unknown column 'tier'/);
     expect(
@@ -62,7 +62,7 @@ describe('the documented tables', () => {
     ).toEqual([{ n: 21 }]);
   });
 
-  test('making them twice changes nothing', async () => {
+  test('can be created twice without a change', async () => {
     await cluster.mysql.script(`USE playbook; ${schemaSql('playbook')}`);
     expect(await cluster.mysql.root('SELECT id, name FROM playbook.account_tiers')).toEqual([{ id: 1, name: 'Free Tier' }]);
   });

@@ -53,7 +53,7 @@ describe('cooldown', () => {
     });
   });
 
-  test('a node that has seen it keeps it when the key is gone; one that has not, does not', async () => {
+  test('a node that has seen a cooldown keeps it after the key is deleted, and other nodes do not', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
       await say(first, 'rotation/fo500');
@@ -63,7 +63,7 @@ describe('cooldown', () => {
     });
   });
 
-  test('a cached answer is served in cooldown, and default_error_cooldown ends it', async () => {
+  test('a cached response is served during a cooldown, which lasts for default_error_cooldown', async () => {
     await withNodes(1, { cooldownSeconds: 1 }, async (node) => {
       if (!node) throw new Error('a node is wanted');
       const before = await say(node, 'ol3/m1', { content: 'k' });
@@ -86,7 +86,7 @@ describe('cooldown', () => {
     });
   });
 
-  test("a user's provider starts anew with each request", async () => {
+  test("a user's provider never enters a cooldown", async () => {
     await withNodes(1, {}, async (node) => {
       if (!node) throw new Error('a node is wanted');
       for (const _ of [1, 2, 3]) expect(await say(node, 'user-provider/deadk', asRoot)).toMatchObject(detail(500, 'Connection error.'));
@@ -95,7 +95,7 @@ describe('cooldown', () => {
 });
 
 describe('rotations', () => {
-  test('equal weights in turn, from the first on each node; unequal ones by priority', async () => {
+  test('equal weights alternate from the first member on each node, and unequal weights are priorities', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
       expect([await served(first, 'rotation/rr'), await served(first, 'rotation/rr')]).toEqual(['ol1/m1', 'ol2/m1']);
@@ -104,7 +104,7 @@ describe('rotations', () => {
     });
   });
 
-  test('two nodes share answers', async () => {
+  test('two nodes share cached responses', async () => {
     await withNodes(2, {}, async (first, second) => {
       if (!first || !second) throw new Error('two nodes are wanted');
       const one = await say(first, 'rotation/rr', { content: 'shared' });
@@ -113,8 +113,8 @@ describe('rotations', () => {
   });
 });
 
-describe('what reaches an upstream', () => {
-  test('only the fields the release passes on', async () => {
+describe('requests to an upstream', () => {
+  test('contain only the fields that the release passes on', async () => {
     await withNodes(1, {}, async (node) => {
       if (!node) throw new Error('a node is wanted');
       await say(node, 'kiA/m1', { content: 'x', more: { max_tokens: 7, temperature: 0.5, top_p: 0.1, seed: 1, stop: ['a'], user: 'u' } });
@@ -124,7 +124,7 @@ describe('what reaches an upstream', () => {
     });
   });
 
-  test('a forward proxy named in the environment is asked for absolute addresses', async () => {
+  test('go through the forward proxy of the environment, with absolute URLs', async () => {
     const sent: string[] = [];
     const proxy = createServer((request, response) => {
       sent.push(request.url ?? '');
@@ -154,7 +154,7 @@ describe('what reaches an upstream', () => {
 });
 
 describe('client rate limits', () => {
-  test('are counted per node, refused with the time to wait, and spare /health', async () => {
+  test('are counted for each node, return the time to wait, and exempt /health', async () => {
     const limited = { client_rate_limiting: { enabled: true, api: { requests_per_minute: 2, requests_per_hour: 0 } } };
     await withNodes(1, { aisbf: limited }, async (node) => {
       if (!node) throw new Error('a node is wanted');

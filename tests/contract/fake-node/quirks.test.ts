@@ -24,7 +24,7 @@ const without = (id: SwitchId): NodeOptions => ({ args: ['--without-quirk', id] 
 const newer: NodeOptions = { args: ['--release', '0.99.92', '--without-quirk', 'mysql-unusable'] };
 const text = (response: { readonly json?: unknown; readonly body?: string }): string => response.body ?? JSON.stringify(response.json);
 
-test('which are on by release, contract and command line', () => {
+test('the release, the contract and the command line select the active quirks', () => {
   const on = (contract: string, release: string, quirk: readonly SwitchId[] = [], noQuirk: readonly SwitchId[] = []) => [
     ...activeQuirks({ contract, release, quirk, noQuirk }),
   ];
@@ -36,7 +36,7 @@ test('which are on by release, contract and command line', () => {
 });
 
 describe('user-rotation-fails', () => {
-  test('on: 500, but what a global rotation of that id has cached is served', async () => {
+  test('on: responds 500, unless a global rotation with that id has cached the response', async () => {
     await withNode({}, async (node) => {
       expect(await say(node, 'user-rotation/myrot', asAlice)).toEqual(internalError);
       await cluster.mysql.script(
@@ -64,7 +64,7 @@ describe('user-autoselect-fails', () => {
     });
   });
 
-  test('off: one of the rotations serves, an unknown one is named', async () => {
+  test('off: one of the rotations serves, and an unknown autoselect is named in the error', async () => {
     await withNode(without('user-autoselect-fails'), async (node) => {
       expect(await say(node, 'user-autoselect/myauto', asAlice)).toMatchObject({ status: 200, json: { model: 'myp/m1' } });
       const response = await say(node, 'user-autoselect/nope', asAlice);
@@ -74,14 +74,14 @@ describe('user-autoselect-fails', () => {
 });
 
 describe('tier-fails', () => {
-  test('on: all but listings is 500', async () => {
+  test('on: every request except model listings gets 500', async () => {
     await withNode({}, async (node) => {
       expect(await read(node, '/api/u/bob/rotations', 'user-tiered')).toEqual(internalError);
       expect(await read(node, '/api/u/bob/models', 'user-tiered')).toMatchObject({ status: 200 });
     });
   });
 
-  test('off: a tier is no hindrance', async () => {
+  test('off: a user with a tier is served', async () => {
     await withNode(without('tier-fails'), async (node) => {
       expect(await read(node, '/api/u/bob/rotations', 'user-tiered')).toMatchObject({ status: 200 });
     });
@@ -91,13 +91,13 @@ describe('tier-fails', () => {
 describe('ollama-streams-harm', () => {
   const streamed = { more: { stream: true } };
 
-  test('on: one line that tells an error', async () => {
+  test('on: the stream is one line with an error', async () => {
     await withNode({}, async (node) => {
       expect((await say(node, 'ol1/m1', streamed)).body).toBe('data: {"error": "name \'logging\' is not defined"}\n\n');
     });
   });
 
-  test('off: chunks', async () => {
+  test('off: the stream is complete', async () => {
     await withNode(without('ollama-streams-harm'), async (node) => {
       expect((await say(node, 'ol1/m1', streamed)).body).toMatch(/"content": "s1 n=1"[\s\S]*data: \[DONE\]\n\n$/);
     });
@@ -107,7 +107,7 @@ describe('ollama-streams-harm', () => {
 describe('sdk-streams-cut', () => {
   const streamed = { more: { stream: true } };
 
-  test('on: the text, and no end', async () => {
+  test('on: the stream has the text but no end', async () => {
     await withNode({}, async (node) => {
       const { body = '' } = await say(node, 'cod/m1', streamed);
       expect(body).toMatch(/^data: .*"content": "hello "/);
@@ -116,7 +116,7 @@ describe('sdk-streams-cut', () => {
     });
   });
 
-  test('off: the end too', async () => {
+  test('off: the stream ends with [DONE]', async () => {
     await withNode(without('sdk-streams-cut'), async (node) => {
       expect((await say(node, 'cod/m1', streamed)).body).toMatch(/"finish_reason": "stop"[\s\S]*data: \[DONE\]\n\n$/);
     });
@@ -124,14 +124,14 @@ describe('sdk-streams-cut', () => {
 });
 
 describe('models-lack-request-limit', () => {
-  test('on and off', async () => {
+  test('on: listings lack max_request_tokens; off: they have it', async () => {
     await withNode({}, async (node) => expect(text(await read(node, '/api/models'))).not.toContain('max_request_tokens'));
     await withNode(newer, async (node) => expect(text(await read(node, '/api/models'))).toContain('max_request_tokens'));
   });
 });
 
 describe('openai-type-fails', () => {
-  test('on: chats answer 500, listings lack it, health says why', async () => {
+  test('on: chats get 500, listings omit the provider, and its health gives the reason', async () => {
     await withNode({}, async (node) => {
       expect(await say(node, 'oai/m1')).toEqual(internalError);
       expect(text(await read(node, '/api/models'))).not.toContain('oai/m1');
@@ -140,7 +140,7 @@ describe('openai-type-fails', () => {
     });
   });
 
-  test('off: it serves', async () => {
+  test('off: the provider serves and is listed', async () => {
     await withNode(without('openai-type-fails'), async (node) => {
       expect(await say(node, 'oai/m1')).toMatchObject({ status: 200, json: { model: 'm1' } });
       expect(text(await read(node, '/api/models'))).toContain('oai/m1');
@@ -151,7 +151,7 @@ describe('openai-type-fails', () => {
 describe('embeddings-fail', () => {
   const embed = (node: RunningNode) => say(node, 'kiA/m1', { path: '/api/v1/embeddings', more: { input: 'hello' } });
 
-  test('on: 500, and three of them put the provider to rest', async () => {
+  test('on: responds 500, and three calls put the provider into cooldown', async () => {
     await withNode({}, async (node) => {
       for (let turn = 0; turn < 3; turn += 1)
         expect(await embed(node)).toMatchObject(detail(500, "'KiloProviderHandler' object has no attribute 'handle_embeddings'"));
@@ -159,7 +159,7 @@ describe('embeddings-fail', () => {
     });
   });
 
-  test("off: the provider's own answer, and it rests after none", async () => {
+  test("off: returns the provider's response and starts no cooldown", async () => {
     await withNode(without('embeddings-fail'), async (node) => {
       for (let turn = 0; turn < 3; turn += 1) expect(await embed(node)).toMatchObject({ status: 200, json: { model: 'm1' } });
       expect(await say(node, 'kiA/m1')).toMatchObject({ status: 200 });
@@ -174,7 +174,7 @@ describe('completions-fail', () => {
     await withNode({}, async (node) => expect(await complete(node)).toEqual(internalError));
   });
 
-  test('off: a chat of the prompt', async () => {
+  test('off: the prompt is sent as a chat', async () => {
     await withNode(without('completions-fail'), async (node) => {
       expect(await complete(node)).toMatchObject({ status: 200, json: { model: 'ol1/m1', choices: [{ message: { role: 'assistant' } }] } });
       expect(cluster.upstreams[0].count()).toBe(1);
@@ -183,7 +183,7 @@ describe('completions-fail', () => {
 });
 
 describe('mysql-unusable', () => {
-  test('on: a file of its own, user tokens unknown, all else green', async () => {
+  test('on: the node uses SQLite, rejects user tokens and otherwise looks healthy', async () => {
     await withNode({ args: ['--release', '0.99.92'] }, async (node) => {
       expect(node.log()).toContain('[backend: sqlite]');
       expect(await read(node, '/health', 'user')).toMatchObject({ status: 403, json: { error: 'Invalid authentication token' } });
@@ -192,7 +192,7 @@ describe('mysql-unusable', () => {
     });
   });
 
-  test('off: MySQL', async () => {
+  test('off: the node uses MySQL', async () => {
     await withNode(newer, async (node) => {
       expect(node.log()).toContain('[backend: mysql]');
       expect(await read(node, '/health', 'user')).toMatchObject({ json: { error: 'User tokens cannot access global endpoints.' } });
@@ -207,13 +207,13 @@ describe('unavailable-says-nothing', () => {
     return say(node, 'ol1/m1');
   };
 
-  test('on', async () => {
+  test('on: the 503 gives no reason', async () => {
     await withNode({}, async (node) => {
       expect(await disable(node)).toMatchObject(detail(503, 'Provider temporarily unavailable'));
     });
   });
 
-  test('off, as in a newer release', async () => {
+  test('off, as in a newer release: the 503 names the provider and the reason', async () => {
     await withNode(newer, async (node) => {
       expect(await disable(node)).toMatchObject(detail(503, "Provider 'ol1' is in failure cooldown for another 299s"));
     });
@@ -241,7 +241,7 @@ describe('upstream-429-is-500', () => {
 });
 
 describe('upstream-blocks-node', () => {
-  // The SDK asks three times, a second apart: how often it has when /health is answered tells who waited.
+  // The SDK tries 3 times, 1 second apart. The number of tries when /health responds shows whether /health had to wait.
   const triesBeforeHealth = async (node: RunningNode) => {
     const [upstream] = cluster.upstreams;
     const chat = say(node, 'kiA/fail429');
@@ -257,7 +257,7 @@ describe('upstream-blocks-node', () => {
     await withNode({}, async (node) => expect(await triesBeforeHealth(node)).toBe(3));
   });
 
-  test('off: it does not', async () => {
+  test('off: /health does not wait for the upstream', async () => {
     await withNode(without('upstream-blocks-node'), async (node) => {
       const [upstream] = cluster.upstreams;
       using hold = upstream.hold();

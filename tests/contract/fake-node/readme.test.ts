@@ -22,7 +22,7 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => rm(project, { recursive: true, force: true }));
 
-test('the first example runs and prints what it says', async () => {
+test('the first example prints the output that its comment shows', async () => {
   const code = examples.find(({ language }) => language === 'js')?.code ?? '';
   await writeFile(join(project, 'example.js'), code);
   const { stdout } = await execa(process.execPath, ['example.js'], { cwd: project });
@@ -30,7 +30,7 @@ test('the first example runs and prints what it says', async () => {
   expect(code).toContain(`// ${stdout}`);
 });
 
-test('the tests of a client, with a port and with msw, have types and pass', async () => {
+test('the example tests, with a port and with msw, type-check and pass', async () => {
   const tests = examples.filter(({ language }) => language === 'ts').map(({ code }, index) => ({ file: `client-${index}.test.ts`, code }));
   for (const { file, code } of tests) await writeFile(join(project, file), code);
   const options = [

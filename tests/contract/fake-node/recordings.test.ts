@@ -6,7 +6,7 @@ import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
 import { deadAddress, type RunningNode, startTestCluster, type TestCluster } from './support/cluster.js';
 import { readRecordings, recordedReleases } from './support/recordings.js';
 
-/** The fake, set up like the cluster that was recorded, answers every recorded request as the released node did. */
+/** The fake node, configured like the recorded cluster, must respond to every recorded request as the released node did. */
 
 let cluster: TestCluster;
 let hosts: HostNames;

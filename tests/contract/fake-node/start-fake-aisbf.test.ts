@@ -9,8 +9,8 @@ import { startFakeAisbf } from '../../../packages/fake-aisbf/src/index.js';
 import { portOf } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import { chat, read, saying } from './support/client.js';
 
-describe('a node as it starts', () => {
-  test('completes over every model that it lists, for a global token and for a user', async () => {
+describe('a node with default options', () => {
+  test('completes a chat for every model that it lists, for a global token and for a user', async () => {
     await using node = await startFakeAisbf();
     expect(node.models).toEqual(['alpha/chat-model', 'beta/chat-model', 'rotation/chat', 'autoselect/auto']);
     for (const model of node.models) {
@@ -32,7 +32,7 @@ describe('a node as it starts', () => {
     expect(lines.at(-1)).toBe('data: [DONE]');
   });
 
-  test('rejects callers in the words of AISBF', async () => {
+  test('rejects callers with the error messages of AISBF', async () => {
     await using node = await startFakeAisbf();
     expect(await read(fetch(`${node.url}/health`))).toEqual({ status: 401, json: { error: 'Missing or invalid Authorization header.' } });
     expect(await read(chat(node, 'rotation/chat', { token: 'wrong' }))).toEqual({
@@ -45,7 +45,7 @@ describe('a node as it starts', () => {
     });
   });
 
-  test('serves an equal request from its cache, or not', async () => {
+  test('serves a repeated request from its cache, unless the cache is off', async () => {
     await using cached = await startFakeAisbf();
     const first = await read(chat(cached, 'rotation/chat'));
     expect(await read(chat(cached, 'rotation/chat'))).toEqual(first);
@@ -69,13 +69,13 @@ describe('a node as it starts', () => {
 });
 
 describe('failures', () => {
-  test('of one provider: the other one of the rotation takes over', async () => {
+  test('a rotation fails over if one provider fails', async () => {
     await using node = await startFakeAisbf();
     node.behave({ kind: 'status', status: 500 }, 'alpha');
     expect(await read(chat(node, 'rotation/chat'))).toMatchObject(saying(expect.stringMatching(/^hello from beta /)));
   });
 
-  test('of every provider: 429 from a rotation, then 503 from the provider, until the cooldown is over', async () => {
+  test('if every provider fails, a rotation returns 429 and a provider 503 until the cooldown ends', async () => {
     await using node = await startFakeAisbf({ cooldownSeconds: 2 });
     node.behave({ kind: 'status', status: 500 });
     expect(await read(chat(node, 'rotation/chat'))).toMatchObject({ status: 429, json: { aisbf_error: true, rotation_id: 'chat' } });
@@ -84,7 +84,7 @@ describe('failures', () => {
     await expect.poll(async () => (await chat(node, 'alpha/chat-model')).status, { interval: 200 }).toBe(200);
   });
 
-  test('too many requests', async () => {
+  test('a client over the rate limit gets 429', async () => {
     await using node = await startFakeAisbf({ requestsPerMinute: 1 });
     expect((await chat(node, 'rotation/chat')).status).toBe(200);
     const second = await chat(node, 'rotation/chat');
@@ -92,7 +92,7 @@ describe('failures', () => {
     expect({ status: second.status, json: await second.json() }).toMatchObject({ status: 429, json: { error: 'Too many requests' } });
   });
 
-  test('a text of your own, malformed and truncated responses', async () => {
+  test('a provider can return a fixed text, a malformed response or a truncated stream', async () => {
     await using node = await startFakeAisbf({ responseCache: false });
     node.behave({ kind: 'same-text', text: '{"ok":true}' });
     expect(await read(chat(node, 'alpha/chat-model'))).toMatchObject(saying('{"ok":true}'));
@@ -103,14 +103,14 @@ describe('failures', () => {
     expect((await chat(node, 'beta/chat-model')).status).toBe(500);
   });
 
-  test('an unknown provider is named with those there are', async () => {
+  test('an unknown provider is rejected with the list of providers', async () => {
     await using node = await startFakeAisbf();
     expect(() => node.behave({ kind: 'hang' }, 'gamma')).toThrow('Please use one of alpha, beta, personal.');
   });
 });
 
 describe('configuration', () => {
-  test('models that the client names', async () => {
+  test('adds the models that the client names', async () => {
     await using node = await startFakeAisbf({ models: ['rotation/support', 'openai/gpt-5', 'autoselect/coding'] });
     for (const model of ['rotation/support', 'openai/gpt-5', 'autoselect/coding']) {
       expect(node.models).toContain(model);
@@ -119,7 +119,7 @@ describe('configuration', () => {
     await expect(startFakeAisbf({ models: ['gpt-5'] })).rejects.toThrow('Failed to add the model gpt-5: it has no slash.');
   });
 
-  test('releases differ', async () => {
+  test('behaves like the chosen release', async () => {
     const passed = async (release: string): Promise<number> => {
       await using node = await startFakeAisbf({ release });
       node.behave({ kind: 'status', status: 429 });
@@ -135,7 +135,7 @@ describe('configuration', () => {
     expect((await chat(node, 'rotation:chat')).status).toBe(200);
   });
 
-  test('a folder of an installation, which stays as it is', async () => {
+  test('reads the home folder of an installation without changing it', async () => {
     const home = await mkdtemp(join(tmpdir(), 'fake-aisbf-home-'));
     try {
       const write = (name: string, content: unknown) => writeFile(join(home, '.aisbf', `${name}.json`), JSON.stringify(content));
@@ -173,7 +173,7 @@ describe('configuration', () => {
   });
 });
 
-describe('the end', () => {
+describe('stopping a node', () => {
   test('does not wait for a provider that hangs', async () => {
     const lines: string[] = [];
     const node = await startFakeAisbf({ log: (line) => void lines.push(line) });

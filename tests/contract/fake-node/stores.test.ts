@@ -41,12 +41,12 @@ describe('a healthy node', () => {
     return () => node.stop();
   });
 
-  test('says which stores it uses', () => {
+  test('logs which stores it uses', () => {
     expect(node.log()).toContain('CONFIG DATABASE INSTANCE REGISTERED [backend: mysql]');
     expect(node.log()).toContain('Response cache initialized with Redis backend');
   });
 
-  test('writes answers under the predicted keys, plain JSON, with the TTL', async () => {
+  test('caches responses as plain JSON under the predicted keys, with the TTL', async () => {
     await say(node, 'kiB/m1', { content: 'k' });
     await say(node, 'rotation/prio', { content: 'k', more: { temperature: 0.7, max_tokens: 9 } });
     const [, two] = cluster.upstreams;
@@ -66,14 +66,14 @@ describe('a healthy node', () => {
     expect(own).toBe('aisbf:response:endpoint:|model:auto1|msgs:6f24fcfe2f4a1d12|temp:1.0');
   });
 
-  test('marks each provider it makes as not disabled, for ten years', async () => {
+  test('marks each provider that it instantiates as not disabled, for ten years', async () => {
     await say(node, 'kiB/m1');
     expect(await keys('aisbf:aisbf:*')).toEqual(['aisbf:aisbf:provider_manual_disabled:global:kiB']);
     expect(await cluster.redis.command('GET', 'aisbf:aisbf:provider_manual_disabled:global:kiB')).toBe('\0false');
     expect(await ttl('aisbf:aisbf:provider_manual_disabled:global:kiB')).toBeGreaterThan(300_000_000);
   });
 
-  test('a manual disable in the database counts where no cache says otherwise', async () => {
+  test('a manual disable in the database applies unless the cache overrides it', async () => {
     await cluster.mysql.script("INSERT INTO aisbf_prod.provider_manual_disabled (user_id, provider_id) VALUES (NULL, 'kiB')");
     try {
       expect(await say(node, 'kiB/m1')).toMatchObject(detail(503, 'Provider temporarily unavailable'));
@@ -85,7 +85,7 @@ describe('a healthy node', () => {
     }
   });
 
-  test('usage rows: one for a direct chat, none for a cached answer, none for an SDK answer of a rotation', async () => {
+  test('writes a usage row for a direct chat, but none for a cached response or an SDK response of a rotation', async () => {
     await say(node, 'kiB/m1', { content: 'k' });
     await say(node, 'kiB/m1', { content: 'k' });
     await say(node, 'rotation/chat');
@@ -96,7 +96,7 @@ describe('a healthy node', () => {
     expect(await rows("analytics_kind = 'selector'")).toEqual(['autoselect rr null auto1 selector']);
   });
 
-  test('last_used and the own usage move with executed chats only', async () => {
+  test("updates last_used and the user's usage only for executed chats", async () => {
     const seen = async () => {
       const [row] = await cluster.mysql.root(
         "SELECT last_used IS NOT NULL AS used, (SELECT COUNT(*) FROM aisbf_prod.user_token_usage) AS n FROM aisbf_prod.user_api_tokens WHERE token = 'alice-tok'",
@@ -110,7 +110,7 @@ describe('a healthy node', () => {
     expect(await seen()).toEqual({ used: 1, rows: 1 });
   });
 
-  test('tokens are looked up each time; what a user has is not', async () => {
+  test("looks up tokens on every request, but caches a user's configuration", async () => {
     const { mysql } = cluster;
     expect(await read(node, '/api/u/alice/rotations', 'user')).toMatchObject({ status: 200 });
     await mysql.script(
@@ -129,7 +129,7 @@ describe('a healthy node', () => {
     }
   });
 
-  test('MySQL lost: user and unknown tokens 500, global ones served; it recovers by itself', async () => {
+  test('without MySQL, user and unknown tokens get 500 and global tokens work, and the node recovers by itself', async () => {
     await cluster.mysql.stop();
     try {
       expect(await read(node, '/health', 'user')).toEqual(internalError);
@@ -142,7 +142,7 @@ describe('a healthy node', () => {
     expect(await read(node, '/health', 'user')).toMatchObject(knownToken);
   });
 
-  test('Redis lost: chats are served all the same, and cached again when it is back', async () => {
+  test('without Redis, chats still work, and they are cached again when it returns', async () => {
     await cluster.redis.stop();
     try {
       expect(await say(node, 'kiB/m1', { content: 'lost' })).toMatchObject({ status: 200 });
@@ -156,7 +156,7 @@ describe('a healthy node', () => {
 describe('silent fallbacks at start', () => {
   const startWith = (aisbf: Readonly<Record<string, object>>) => cluster.startNode({ name: 'fallen', aisbf });
 
-  test('no MySQL: a file of its own, user tokens unknown, health green', async () => {
+  test('without MySQL, the node uses SQLite, rejects user tokens and passes /health', async () => {
     node = await startWith({ database: { mysql_port: deadPort } });
     expect(node.log()).toContain('[backend: sqlite]');
     expect(existsSync(join(node.home, '.aisbf', 'aisbf.db'))).toBe(true);
@@ -166,7 +166,7 @@ describe('silent fallbacks at start', () => {
     await node.stop();
   });
 
-  test('a second AISBF schema in sight of the account: the same', async () => {
+  test('the node uses SQLite if its account can see a second AISBF schema', async () => {
     await cluster.mysql.script("CREATE DATABASE twin; CREATE TABLE twin.account_tiers (id int); GRANT ALL ON twin.* TO 'aisbf'@'%'");
     try {
       node = await startWith({});
@@ -178,7 +178,7 @@ describe('silent fallbacks at start', () => {
     }
   });
 
-  test('database.type sqlite: the file that is named', async () => {
+  test('database.type sqlite uses the configured file', async () => {
     const path = join('~', '.aisbf', 'own.db');
     node = await startWith({ database: { type: 'sqlite', sqlite_path: path } });
     expect(existsSync(join(node.home, '.aisbf', 'own.db'))).toBe(true);
@@ -186,7 +186,7 @@ describe('silent fallbacks at start', () => {
     await node.stop();
   });
 
-  test('no Redis: answers are kept in memory, with the failover notice that Redis does not keep', async () => {
+  test('without Redis, responses are cached in memory, including the failover notice that Redis does not store', async () => {
     node = await startWith({ response_cache: { redis_port: deadPort }, cache: { redis_port: deadPort } });
     expect(node.log()).toContain('Response cache initialized with memory backend');
     const first = await say(node, 'rotation/fo400', { content: 'm' });
@@ -196,7 +196,7 @@ describe('silent fallbacks at start', () => {
     await node.stop();
   });
 
-  test('other prefixes are other keys', async () => {
+  test('the configured prefixes apply to all keys', async () => {
     node = await startWith({ response_cache: { redis_key_prefix: 'other:response:' }, cache: { redis_key_prefix: 'other:' } });
     await say(node, 'kiB/m1');
     expect((await keys('*')).every((key) => key.startsWith('other:'))).toBe(true);
@@ -204,7 +204,7 @@ describe('silent fallbacks at start', () => {
     await node.stop();
   });
 
-  test('broken rotations.json: kept aside, none served', async () => {
+  test('a malformed rotations.json is set aside, and no rotation is served', async () => {
     node = await startWith({});
     await node.stop();
     await writeFile(join(node.home, '.aisbf', 'rotations.json'), '{');

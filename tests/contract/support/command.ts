@@ -16,7 +16,7 @@ export interface Verified {
 
 const AS_GLOBAL = ['--token', '$' + '{GLOBAL}'] as const;
 
-/** `aisbf-check contract verify`, as somebody with a shell runs it, with a global token. */
+/** Runs `aisbf-check contract verify` as a child process, with a global token. */
 export async function verify({ global, user }: Tokens, ...words: readonly string[]): Promise<Verified> {
   const env = { NO_COLOR: '1', GLOBAL: global, USER: user };
   const line = [tool, 'contract', 'verify', ...AS_GLOBAL, ...words];
@@ -24,5 +24,5 @@ export async function verify({ global, user }: Tokens, ...words: readonly string
   return { stdout, stderr, exitCode };
 }
 
-/** The words that have it ask as alice too. */
+/** These options make the command send requests as alice too. */
 export const AS_ALICE = ['--user-token', '$' + '{USER}', '--username', 'alice'] as const;

@@ -5,11 +5,11 @@ import { isQuickRun } from '../../support/quick-files.js';
 import { drawn } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
-/** A kind of node of one release. */
+/** A fake or released node of one release. */
 export interface Kind {
   readonly kind: NodeKindName;
   readonly release: string;
-  /** What kept the release from opening MySQL is repaired in memory. */
+  /** If true, the defect that keeps the release from opening MySQL is patched in memory. */
   readonly repaired: boolean;
   readonly options: LabOptions;
 }
@@ -19,51 +19,55 @@ function kind(nodeKind: NodeKindName, release: string, repaired = false): Kind {
 }
 
 const cannotOpenMysql = ({ quirks }: AisbfRelease): boolean => quirks.includes('mysql-unusable');
-const both = (release: string, repaired = false): readonly Kind[] => [kind('fake', release, repaired), kind('real', release, repaired)];
+const fakeAndReal = (release: string, repaired = false): readonly Kind[] => [
+  kind('fake', release, repaired),
+  kind('real', release, repaired),
+];
 
 export interface Kinds {
-  /** Of the default release and of the newest. */
+  /** The kinds of the default release and of the newest release. */
   readonly usual: readonly Kind[];
-  /** Of these only fake nodes are probed everywhere: released ones take minutes. */
+  /** The kinds of the other releases. Ordinary runs use only their fake nodes, because released nodes take minutes. */
   readonly others: readonly Kind[];
-  /** They cannot open MySQL as shipped, and know no user: a suite of their own. */
+  /** The kinds that cannot open MySQL as shipped. They know no user, so they run a reduced suite. */
   readonly broken: readonly Kind[];
 }
 
-/** What the contract suite runs on: every supported release, one that cannot open MySQL both as shipped and repaired. */
+/** Returns the kinds of every supported release. A release that cannot open MySQL is included both as shipped and repaired. */
 export function kindsOf(releases: readonly AisbfRelease[]): Kinds {
   const supported = releases.filter((one) => one.supported);
   const isUsual = (one: AisbfRelease): boolean => one.default || one === supported.at(-1);
-  const whole = (some: readonly AisbfRelease[]): readonly Kind[] => some.flatMap((one) => both(one.release, cannotOpenMysql(one)));
+  const withWorkingMysql = (selected: readonly AisbfRelease[]): readonly Kind[] =>
+    selected.flatMap((one) => fakeAndReal(one.release, cannotOpenMysql(one)));
   return {
-    usual: whole(supported.filter(isUsual)),
-    others: whole(supported.filter((one) => !isUsual(one))),
-    broken: supported.filter(cannotOpenMysql).flatMap(({ release }) => both(release)),
+    usual: withWorkingMysql(supported.filter(isUsual)),
+    others: withWorkingMysql(supported.filter((one) => !isUsual(one))),
+    broken: supported.filter(cannotOpenMysql).flatMap(({ release }) => fakeAndReal(release)),
   };
 }
 
 const { usual, others, broken } = kindsOf(RELEASES);
-const only = process.env['AISBF_CHECK_KIND'];
+const requestedKind = process.env['AISBF_CHECK_KIND'];
 const allReleases = process.env['AISBF_CHECK_RELEASES'] === 'all';
 
-/** `real-0.99.87`, `fake-0.99.92-repaired`. */
+/** Returns a name such as `real-0.99.87` or `fake-0.99.92-repaired`. */
 export const kindName = ({ kind: name, release, repaired }: Kind): string => `${name}-${release}${repaired ? '-repaired' : ''}`;
 
-function named(name: string): readonly Kind[] {
+function kindsNamed(name: string): readonly Kind[] {
   const [, nodeKind, release = '', repaired] = /^(fake|real)-(\d+\.\d+\.\d+)(-repaired)?$/.exec(name) ?? [];
   if (nodeKind !== 'fake' && nodeKind !== 'real')
     throw new Error(`AISBF_CHECK_KIND=${name} names no kind. Please say real, or real-0.99.87, for one.`);
   return [kind(nodeKind, release, repaired !== undefined)];
 }
 
-/** Which kinds of node are asked; `AISBF_CHECK_KIND=real` leaves fake ones out, for they need no machine of their own. */
+/** The kinds of node to test. `AISBF_CHECK_KIND=real` omits fake nodes, which do not need the machine to themselves. */
 export const nodeKinds: readonly NodeKindName[] =
-  only === undefined ? (realSent ? ['fake', 'real'] : ['fake']) : only.startsWith('real') ? ['real'] : ['fake'];
+  requestedKind === undefined ? (realSent ? ['fake', 'real'] : ['fake']) : requestedKind.startsWith('real') ? ['real'] : ['fake'];
 
-/** Fakes of each release in turn: recordings of every release are compared in every run (tests/contract/fake-node/recordings.test.ts). */
-const FAKES = 2;
+/** A run draws this many fake kinds. tests/contract/fake-node/recordings.test.ts compares the recordings of every release in every run. */
+const FAKE_KINDS_PER_RUN = 2;
 const isBroken = (one: Kind): boolean => broken.some((other) => kindName(other) === kindName(one));
-/** One released kind in an ordinary run: each takes minutes. */
+/** An ordinary run draws one released kind, because each takes minutes. */
 const usualReal = drawn(
   usual.filter((one) => one.kind === 'real'),
   allReleases ? usual.length : 1,
@@ -72,20 +76,26 @@ const usualReal = drawn(
 const defaultFakes = usual.filter((one) => one.kind === 'fake' && one.release === DEFAULT_RELEASE);
 const drawnFakes = drawn(
   [...usual, ...others, ...broken].filter((one) => one.kind === 'fake'),
-  allReleases ? Number.POSITIVE_INFINITY : FAKES,
+  allReleases ? Number.POSITIVE_INFINITY : FAKE_KINDS_PER_RUN,
   scenarioSeed(),
 );
 const fakes = isQuickRun() && !allReleases ? defaultFakes : drawnFakes;
-const inGeneral: readonly Kind[] = [...fakes, ...usualReal, ...[...others, ...broken].filter((one) => allReleases && one.kind === 'real')];
+const defaultKinds: readonly Kind[] = [
+  ...fakes,
+  ...usualReal,
+  ...[...others, ...broken].filter((one) => allReleases && one.kind === 'real'),
+];
 
 const chosen: readonly Kind[] =
-  only === undefined || only === 'real' || only === 'fake' ? inGeneral.filter((one) => nodeKinds.includes(one.kind)) : named(only);
+  requestedKind === undefined || requestedKind === 'real' || requestedKind === 'fake'
+    ? defaultKinds.filter((one) => nodeKinds.includes(one.kind))
+    : kindsNamed(requestedKind);
 
 /**
- * Fake ones, and one released kind, drawn by the seed, where those are asked for (`AISBF_CHECK_REAL=1`); released ones of every release with `AISBF_CHECK_RELEASES=all`; or
- * what `AISBF_CHECK_KIND` names: `real` alone, or `real-0.99.87`.
+ * The kinds that this run tests: fake ones, plus one released kind drawn by the seed with `AISBF_CHECK_REAL=1`, or all released kinds with
+ * `AISBF_CHECK_RELEASES=all`. `AISBF_CHECK_KIND` overrides this, for example with `real` or `real-0.99.87`.
  */
 export const kinds: readonly Kind[] = chosen.filter((one) => !isBroken(one));
 
-/** Those that cannot open MySQL: a suite of their own. */
+/** The chosen kinds that cannot open MySQL. */
 export const brokenKinds: readonly Kind[] = chosen.filter(isBroken);

@@ -4,41 +4,44 @@ import type { Subject } from './subject.js';
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** What a node showed, for the table of releases (`npm run update -- contracts`). */
+    /** The observed behaviour of a node, for the table of releases (`npm run update -- contracts`). */
     noted?: Noted;
   }
 }
 
 export interface Noted {
-  /** Of a behaviour that `contract verify` asks for too. */
+  /** The id of the behaviour, if `contract verify` probes it too. */
   readonly id?: string;
   readonly seen: string;
 }
 
-const known = knownReleases();
+const releases = knownReleases();
 
-const current = () => {
+const currentTest = () => {
   const test = TestRunner.getCurrentTest();
   if (test === undefined) throw new Error('a note is made within a test');
   return test;
 };
 
-/** The describes around a test, down from the one that names the kind of node: as `scripts/contracts-table.mjs` reads them. */
-function topicOf(test: ReturnType<typeof current>): string {
+/** Returns the names of the suites around a test, below the suite that names the kind of node, as `scripts/contracts-table.mjs` does. */
+function topicOf(test: ReturnType<typeof currentTest>): string {
   const names: string[] = [];
   for (let { suite } = test; suite !== undefined && !suite.name.startsWith('kept by '); suite = suite.suite) names.unshift(suite.name);
   return names.join(', ');
 }
 
-/** Writes down what the node under test shows: it ends in the runner's JSON, and from there in `docs/internals/contracts.md`. */
+/** Records the observed behaviour in Vitest's JSON report, from which `docs/internals/contracts.md` is generated. */
 export function note(noted: Noted): void {
-  current().meta.noted = noted;
+  currentTest().meta.noted = noted;
 }
 
-/** The same for what only the suite asks, held against what the release's own nodes showed: of fake and real each must show it. */
+/**
+ * Records a behaviour that only this suite probes, and asserts that it equals the one in `releases/VERSION.json`. The suite name and the
+ * test title are the keys in that file.
+ */
 export function noteAndHold({ name }: Subject, seen: string): void {
   note({ seen });
-  const test = current();
-  const release = known.find((one) => one.name === name);
+  const test = currentTest();
+  const release = releases.find((one) => one.name === name);
   expect(seen, `what releases/${name}.json holds`).toBe(release?.suite[topicOf(test)]?.[test.name]);
 }

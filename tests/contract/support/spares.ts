@@ -1,10 +1,10 @@
 import type { NodeSetup, ProviderJson, RotationJson } from '../../../packages/lab/src/files/node-files.js';
 
 /**
- * Providers beside the lab's own, on every node, each for one test to put to rest and leave there: waiting until one of the lab's has rested
- * took most of the suite's time. They have the address of the provider that they are like, so that one fails when that one does.
+ * Spare providers that are added on every node. Each is for one test, which puts it into cooldown and leaves it there, because waiting for
+ * cooldowns to end took most of the suite's time. A spare has the address of the lab's provider that it copies, so both fail together.
  */
-const LIKE = {
+const COPIED_PROVIDERS = {
   'rests-by-error': 'gamma',
   'rests-refused': 'gamma',
   'rests-alone': 'gamma',
@@ -17,15 +17,15 @@ const LIKE = {
   'rests-by-embeddings': 'gamma',
 } as const;
 
-export type Spare = keyof typeof LIKE;
+export type Spare = keyof typeof COPIED_PROVIDERS;
 
-/** In the order in which nodes list them, after the lab's own. */
-export const SPARES: readonly (readonly [id: string, like: string])[] = Object.entries(LIKE);
+/** The spares in the order in which nodes list them, after the lab's own providers. */
+export const SPARES: readonly (readonly [id: string, like: string])[] = Object.entries(COPIED_PROVIDERS);
 
-/** None of them is asked again: on no machine is its rest over while a test still counts on it. */
-const REST_SECONDS = 600;
+/** The cooldown is long enough that it cannot end on any machine while a test relies on it. */
+const COOLDOWN_SECONDS = 600;
 
-const spare = (id: string, like: ProviderJson): ProviderJson => ({ ...like, id, name: id, default_error_cooldown: REST_SECONDS });
+const spare = (id: string, like: ProviderJson): ProviderJson => ({ ...like, id, name: id, default_error_cooldown: COOLDOWN_SECONDS });
 
 export const withSpares = (setup: NodeSetup): NodeSetup => ({
   ...setup,
@@ -33,14 +33,14 @@ export const withSpares = (setup: NodeSetup): NodeSetup => ({
     ...setup.providers,
     ...Object.fromEntries(
       SPARES.flatMap(([id, like]) => {
-        const known = setup.providers[like];
-        return known === undefined ? [] : [[id, spare(id, known)]];
+        const original = setup.providers[like];
+        return original === undefined ? [] : [[id, spare(id, original)]];
       }),
     ),
   },
 });
 
-/** A rotation named as the spare that comes first in it, before one of the lab's own if any. */
+/** Returns a rotation that is named after its first member, a spare. The providers in `then` follow with a lower weight. */
 export function restingRotation(first: Spare, ...then: readonly string[]): Readonly<Record<string, RotationJson>> {
   const providers = [first, ...then].map((provider_id, index) => ({
     provider_id,

@@ -10,20 +10,20 @@ import type { Kind } from './kinds.js';
 
 export interface Chat {
   readonly model: string;
-  /** Default ops, a global token. */
+  /** The identity. The default is ops, a global token. */
   readonly as?: string;
   readonly prompt?: string;
-  /** Default the first node. */
+  /** The default is the first node. */
   readonly on?: LabNode;
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
 export interface Response extends Reply {
-  /** The parsed body; undefined where it is no JSON. */
+  /** The parsed body, or undefined if it is not JSON. */
   readonly json: unknown;
 }
 
-/** A completion as far as the contract speaks of it. */
+/** The fields of a completion that the contract covers. */
 export const completion = z.looseObject({
   id: z.string(),
   object: z.literal('chat.completion'),
@@ -34,11 +34,11 @@ export const completion = z.looseObject({
   usage: z.looseObject({ prompt_tokens: z.number(), completion_tokens: z.number(), total_tokens: z.number() }),
 });
 
-/** A lab of two nodes of one kind, asked as a client would. `first` has rotations beside the lab's own. */
+/** The system under test: a lab of two nodes of one kind, with the methods of a client. Only `first` has additional rotations. */
 export class Subject {
   readonly lab: Lab;
   readonly release: string;
-  /** What the release is called where releases are told apart: `0.99.92`, or `0.99.92-repaired`. */
+  /** The name of the release in comparisons: `0.99.92` or `0.99.92-repaired`. */
   readonly name: string;
 
   constructor(lab: Lab, { release, repaired }: Pick<Kind, 'release' | 'repaired'>) {
@@ -59,7 +59,7 @@ export class Subject {
     return this.lab.token(identity);
   }
 
-  /** `undefined` as: no token. */
+  /** Sends a GET as the identity `as`, or without a token if `as` is undefined. */
   async get(path: string, as?: string, on: LabNode = this.first): Promise<Response> {
     return parsed(await send(`${on.url}${path}`, { timeoutMs: 60_000, ...(as === undefined ? {} : { token: this.token(as) }) }));
   }
@@ -78,7 +78,7 @@ export class Subject {
     return parsed(await send(`${on.url}${path}`, { timeoutMs: 120_000, token: this.token(as), json }));
   }
 
-  /** Waits until a provider rests no more on any node. */
+  /** Waits until the provider's cooldown has ended on every node. */
   async recovered(provider: string): Promise<void> {
     const { id, model } = providerOf(this.lab.spec, provider);
     for (const on of this.lab.nodes) {
@@ -103,9 +103,9 @@ export function parsed(reply: Reply): Response {
   }
 }
 
-/** The provider that an answer says it is of: the lab's providers name themselves in what they say. */
+/** Returns the provider that served a chat. The lab's providers name themselves in their responses. */
 export function servedBy(response: Response): string {
-  const read = completion.safeParse(response.json);
-  if (!read.success) return `${response.status} ${response.text}`;
-  return /^hello from (\S+)/.exec(read.data.choices[0].message.content)?.[1] ?? read.data.choices[0].message.content;
+  const result = completion.safeParse(response.json);
+  if (!result.success) return `${response.status} ${response.text}`;
+  return /^hello from (\S+)/.exec(result.data.choices[0].message.content)?.[1] ?? result.data.choices[0].message.content;
 }

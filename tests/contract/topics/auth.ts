@@ -6,10 +6,10 @@ const MISSING = { status: 401, json: { error: 'Missing or invalid Authorization 
 const UNKNOWN = { status: 403, json: { error: 'Invalid authentication token' } };
 const KNOWN_USER = { status: 403, json: { error: 'User tokens cannot access global endpoints.' } };
 
-/** Who is let in, who is refused, with which words (docs/internals/aisbf 1.2, 1.3, 2). */
+/** Tests which tokens a node accepts, and its error messages (docs/internals/aisbf 1.2, 1.3, 2). */
 export function authContract(subject: () => Subject): void {
   describe('auth', () => {
-    it('GET / is open and lists what the node has, in the order of its files', async () => {
+    it('GET / needs no token and lists the configuration in the order of its files', async () => {
       const { spec } = subject().lab;
       const { status, json } = await subject().get('/', undefined, subject().second);
       expect(status).toBe(200);
@@ -21,26 +21,26 @@ export function authContract(subject: () => Subject): void {
       });
     });
 
-    it.each(['/health', '/version', '/api/rotations', '/api/v1/providers', '/no/such/path'])('%s asks for a token', async (path) => {
+    it.each(['/health', '/version', '/api/rotations', '/api/v1/providers', '/no/such/path'])('%s requires a token', async (path) => {
       expect(await subject().get(path)).toMatchObject(MISSING);
     });
 
-    it.each(['/health', '/version', '/api/rotations'])('%s knows tokens apart: unknown, a user', async (path) => {
+    it.each(['/health', '/version', '/api/rotations'])('%s distinguishes an unknown token from a user token', async (path) => {
       expect(await subject().getWithToken(path, 'no-such-token')).toMatchObject(UNKNOWN);
       expect(await subject().get(path, 'alice')).toMatchObject(KNOWN_USER);
       expect(await subject().get(path, 'admin')).toMatchObject(KNOWN_USER);
     });
 
-    it('a global token is let in', async () => {
+    it('a global token is accepted', async () => {
       expect(await subject().get('/health', 'ops')).toMatchObject({ status: 200, json: { status: 'ok' } });
       expect(await subject().get('/version', 'ops')).toMatchObject({ status: 200, json: { version: subject().release } });
     });
 
-    it('an environment does not know the global token of the other', async () => {
+    it('a global token of another environment is rejected', async () => {
       expect(await subject().get('/health', 'staging-ops')).toMatchObject(UNKNOWN);
     });
 
-    it('a user is known on the own path only, by the exact name; a global token is not', async () => {
+    it("a user's path accepts only that user's token, and only with the exact name", async () => {
       const own = await subject().get('/api/u/alice/none/models', 'alice');
       expect(own).toMatchObject({ status: 400, json: { detail: "Invalid config type. Use 'providers', 'rotations', or 'autoselects'" } });
       const elsewhere = { status: 403, json: { error: 'You can only access your own user-specific endpoints.' } };
@@ -52,7 +52,7 @@ export function authContract(subject: () => Subject): void {
       });
     });
 
-    it('a token row put into MySQL is known on every node at once, and unknown at once when it is gone', async () => {
+    it('inserting or deleting a token row in MySQL takes effect on every node at once', async () => {
       const { lab } = subject();
       const { schema } = lab.spec.environments.production;
       const token = `contract-${process.hrtime.bigint()}`;
@@ -68,7 +68,7 @@ export function authContract(subject: () => Subject): void {
       for (const on of lab.nodes) expect(await subject().getWithToken('/health', token, on)).toMatchObject(UNKNOWN);
     });
 
-    it('an inactive user is unknown', async () => {
+    it('the token of an inactive user is rejected as unknown', async () => {
       const { lab } = subject();
       const { schema } = lab.spec.environments.production;
       await lab.mysql.root(`UPDATE ${schema}.users SET is_active = 0 WHERE username = 'probe'`);
@@ -77,7 +77,7 @@ export function authContract(subject: () => Subject): void {
       expect(response).toMatchObject(UNKNOWN);
     });
 
-    it('a user whose tier exists is answered 500 to all but listings of models', async () => {
+    it('a user with a tier gets 500 for everything except model listings', async () => {
       const { lab } = subject();
       const { schema } = lab.spec.environments.production;
       await lab.mysql.root(`UPDATE ${schema}.users SET tier_id = 1 WHERE username = 'bob'`);

@@ -6,13 +6,13 @@ import type { Users } from '../support/users.js';
 
 const text = (response: { readonly json: unknown }): string => completion.parse(response.json).choices[0].message.content;
 
-/** The response cache: key, prefix, time to live, who shares it (docs/internals/aisbf 5.3). */
+/** Tests the key, prefix, TTL and sharing of the response cache (docs/internals/aisbf 5.3). */
 export function cacheContract(subject: () => Subject, users: Users = 'users'): void {
   const keyOf = (endpoint: string, model: string, prompt: string, more: object = {}): string => {
     const { responsePrefix } = subject().lab.spec.environments.production;
     return responsePrefix + cacheKey({ endpoint, model, messages: [{ role: 'user', content: prompt }], ...more });
   };
-  const held = async (key: string): Promise<boolean> => Number(await subject().lab.redis.command('EXISTS', key)) === 1;
+  const isCached = async (key: string): Promise<boolean> => Number(await subject().lab.redis.command('EXISTS', key)) === 1;
 
   describe('response cache', () => {
     it.each([
@@ -23,7 +23,7 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       ['a temperature', 'alpha/chat-model', 'http://alpha.internal', 'chat-model', { temperature: 0.7 }, { temperature: 0.7 }],
       ['a limit', 'alpha/chat-model', 'http://alpha.internal', 'chat-model', { max_tokens: 9 }, { maxTokens: 9 }],
     ] as const)(
-      'an answer of %s lies under the predicted key for the time that is set',
+      'the response for %s is cached under the predicted key with the configured TTL',
       async (_name, model, endpoint, bare, more, parts) => {
         const prompt = randomUUID();
         expect((await subject().chat({ model, prompt, more })).status).toBe(200);
@@ -35,7 +35,7 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       },
     );
 
-    it('the other node serves it without asking the provider, to anybody; a seed changes nothing, a word does', async () => {
+    it('another node serves a cached response to any caller; the key ignores the seed but not the prompt', async () => {
       const { lab, second } = subject();
       const prompt = randomUUID();
       const model = 'beta/chat-model';
@@ -49,19 +49,19 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       expect(text(await subject().chat({ model, prompt: `${prompt}?`, on: second }))).not.toBe(text(first));
     });
 
-    it('neither a stream nor a failed call is kept', async () => {
+    it('neither a stream nor a failed call is cached', async () => {
       const { lab } = subject();
       const [streamed, failed] = [randomUUID(), randomUUID()];
       await subject().chat({ model: 'beta/chat-model', prompt: streamed, more: { stream: true } });
-      expect(await held(keyOf('http://beta.internal/v1', 'chat-model', streamed))).toBe(false);
+      expect(await isCached(keyOf('http://beta.internal/v1', 'chat-model', streamed))).toBe(false);
       await lab.upstreams.behave('alpha', { kind: 'status', status: 400 });
       await subject().chat({ model: 'alpha/chat-model', prompt: failed });
       await lab.upstreams.revert();
-      expect(await held(keyOf('http://alpha.internal', 'chat-model', failed))).toBe(false);
+      expect(await isCached(keyOf('http://alpha.internal', 'chat-model', failed))).toBe(false);
       await subject().recovered('alpha');
     });
 
-    it('a cached answer is served while its provider rests', async () => {
+    it('a cached response is served while its provider is in cooldown', async () => {
       const { lab } = subject();
       const prompt = randomUUID();
       const first = await subject().chat({ model: 'rests-cached/chat-model', prompt });

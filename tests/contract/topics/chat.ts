@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { completion, type Subject, servedBy } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
-/** A chat per kind of route, and what is refused (docs/internals/aisbf 1.5, 1.6, 12.C). */
+/** Tests a chat for each kind of route, and the chats that are rejected (docs/internals/aisbf 1.5, 1.6, 12.C). */
 export function chatContract(subject: () => Subject, users: Users = 'users'): void {
   describe('chat', () => {
     const chats = [
@@ -17,15 +17,15 @@ export function chatContract(subject: () => Subject, users: Users = 'users'): vo
       ['a global autoselect on the path of role admin', 'autoselect/chat-default', 'admin', 'alpha', 'alpha/chat-model'],
       ["a user's own provider", 'user-provider/alice-home', 'alice', 'alice-home', 'alice-home/alice-home'],
     ] as const;
-    const askable = chats.filter(([, , as]) => as === 'ops' || users === 'users');
-    it.each(askable)('%s answers', async (_name, model, as, provider, answered) => {
+    const applicable = chats.filter(([, , as]) => as === 'ops' || users === 'users');
+    it.each(applicable)('%s completes a chat', async (_name, model, as, provider, answered) => {
       const response = await subject().chat({ model, as });
       expect(response.status).toBe(200);
       expect(completion.parse(response.json)).toMatchObject({ model: answered, usage: { total_tokens: 8 } });
       expect(servedBy(response)).toBe(provider);
     });
 
-    it('a stream of a kilo provider comes whole and ends with [DONE]', async () => {
+    it('a stream of a kilo provider is complete and ends with [DONE]', async () => {
       const { status, headers, text } = await subject().chat({ model: 'beta/chat-model', more: { stream: true } });
       expect(status).toBe(200);
       expect(headers['content-type']).toMatch(/^text\/event-stream/);
@@ -42,7 +42,7 @@ export function chatContract(subject: () => Subject, users: Users = 'users'): vo
       expect(await subject().chat({ model })).toMatchObject({ status, json: { detail } });
     });
 
-    it('an unknown rotation or autoselect is refused with the names this node knows', async () => {
+    it('an unknown rotation or autoselect is rejected with the available names', async () => {
       const { second } = subject();
       const { rotations, autoselects } = subject().lab.spec;
       const list = (items: readonly { readonly id: string }[]) => `[${items.map(({ id }) => `'${id}'`).join(', ')}]`;
@@ -56,7 +56,7 @@ export function chatContract(subject: () => Subject, users: Users = 'users'): vo
       });
     });
 
-    itForUsers(users)('a user is refused what is unknown and what is global', async () => {
+    itForUsers(users)("a user's chat with an unknown or a global route is rejected", async () => {
       expect(await subject().chat({ model: 'user-provider/nope', as: 'alice' })).toMatchObject({
         status: 400,
         json: { detail: "User provider 'nope' not found. Available: ['alice-home']" },
@@ -66,7 +66,7 @@ export function chatContract(subject: () => Subject, users: Users = 'users'): vo
       });
     });
 
-    it('a body that is no chat is refused with its place', async () => {
+    it('an invalid body is rejected with the location of the error', async () => {
       const response = await subject().post('/api/v1/chat/completions', { model: 'alpha/chat-model' });
       expect(response).toMatchObject({
         status: 422,

@@ -14,41 +14,44 @@ import { type Send, send } from '../../../packages/lab/src/send.js';
 import { identityOf } from '../../../packages/lab/src/spec/spec.js';
 import type { Subject } from '../support/subject.js';
 
-/** What a user saves on the dashboard of one node, and when the API of another shows it (docs/internals/aisbf 1.9, 8). */
+/** Tests when a change on the dashboard of one node shows in the API of another (docs/internals/aisbf 1.9, 8). */
 export function dashboardContract(subject: () => Subject): void {
-  const at = async (node: LabNode, path: string, options: Send) => {
+  const requestJson = async (node: LabNode, path: string, options: Send) => {
     const { status, text } = await send(`${node.url}${path}`, { timeoutMs: 60_000, ...options });
     const json: unknown = JSON.parse(text);
     return { status, contentType: 'application/json', body: text, json };
   };
   const user = () => identityOf(subject().lab.spec, 'bob');
-  const enter = (node: LabNode): Promise<string> => loggedIn(subject().lab, node, user());
+  const logIn = (node: LabNode): Promise<string> => loggedIn(subject().lab, node, user());
   const ROTATION = '/dashboard/api/rotation';
   const saved = (id: string) => ({ rotation_id: id, config: { model_name: id, providers: [] } });
 
   describe('dashboard', () => {
-    it('nobody saves without a login', async () => {
+    it('saving requires a login', async () => {
       for (const method of [undefined, 'DELETE'] as const) {
         const path = method === undefined ? ROTATION : `${ROTATION}/contract-1`;
-        const response = await at(subject().first, path, { json: saved('contract-1'), ...(method === undefined ? {} : { method }) });
+        const response = await requestJson(subject().first, path, {
+          json: saved('contract-1'),
+          ...(method === undefined ? {} : { method }),
+        });
         expect(response).toMatchObject({ status: 401, json: { success: false, error: 'Not authenticated' } });
         expect(saveMeaning(response)).toBe('refused');
       }
     });
 
-    it('what a user saves on one node another lists; it keeps what it listed until the user makes it look again', async () => {
+    it('another node lists a saved rotation, and keeps that listing until the user reloads the configuration', async () => {
       const { first, second } = subject();
-      const [here, there] = [await enter(first), await enter(second)];
+      const [here, there] = [await logIn(first), await logIn(second)];
       const listed = async (): Promise<boolean> =>
         JSON.stringify((await subject().get('/api/u/bob/models', 'bob', second)).json).includes('"rotation/contract-2"');
-      const reload = () => at(second, '/dashboard/user/reload-config', { json: {}, cookie: there });
+      const reload = () => requestJson(second, '/dashboard/user/reload-config', { json: {}, cookie: there });
       await reload();
 
-      const save = await at(first, ROTATION, { json: saved('contract-2'), cookie: here });
+      const save = await requestJson(first, ROTATION, { json: saved('contract-2'), cookie: here });
       expect([save.status, save.json, saveMeaning(save)]).toEqual([200, { success: true }, 'done']);
       expect(await listed()).toBe(true);
 
-      const remove = await at(first, `${ROTATION}/contract-2`, { method: 'DELETE', cookie: here });
+      const remove = await requestJson(first, `${ROTATION}/contract-2`, { method: 'DELETE', cookie: here });
       expect([remove.status, remove.json, saveMeaning(remove)]).toEqual([200, { success: true }, 'done']);
       expect(await listed()).toBe(true);
 
@@ -61,7 +64,7 @@ export function dashboardContract(subject: () => Subject): void {
       expect(await listed()).toBe(false);
     });
 
-    it('a process refuses HEAD, lists five methods in one order each time, and gives its own address to who is not logged in', async () => {
+    it('a process rejects HEAD, lists five methods in a stable order, and redirects anonymous callers to its own address', async () => {
       const { first } = subject();
       const read = async (path: string, method?: 'HEAD') => {
         const response = await send(`${first.url}${path}`, { timeoutMs: 60_000, ...(method === undefined ? {} : { method }) });
@@ -75,7 +78,7 @@ export function dashboardContract(subject: () => Subject): void {
       expect(ownAddress(page.answer, page.location)?.hostname).toMatch(/^[\d.]+$/);
     });
 
-    it('ten failed logins lock a name, on that node alone; from wherever they come, the first forwarded address counts', async () => {
+    it('ten failed logins lock a name on that node only, for the first forwarded address', async () => {
       const { first, second } = subject();
       const name = `contract-${randomBytes(4).toString('hex')}`;
       const failed = async (node: LabNode, forwarded: string) => {
@@ -89,14 +92,14 @@ export function dashboardContract(subject: () => Subject): void {
       expect(await failed(first, '192.0.2.2')).toBe('refused');
     });
 
-    it('what is not there is removed as well, and a save without an id is refused', async () => {
+    it('deleting an unknown rotation succeeds, and a save without an id is rejected', async () => {
       const { first } = subject();
-      const cookie = await enter(first);
-      expect(await at(first, `${ROTATION}/never-saved`, { method: 'DELETE', cookie })).toMatchObject({
+      const cookie = await logIn(first);
+      expect(await requestJson(first, `${ROTATION}/never-saved`, { method: 'DELETE', cookie })).toMatchObject({
         status: 200,
         json: { success: true },
       });
-      const nameless = await at(first, ROTATION, { json: { config: {} }, cookie });
+      const nameless = await requestJson(first, ROTATION, { json: { config: {} }, cookie });
       expect(nameless).toMatchObject({ status: 400, json: { success: false, error: 'rotation_id required' } });
     });
   });

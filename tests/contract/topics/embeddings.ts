@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Subject } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
-/** What embeddings do to a provider's cooldown (docs/internals/aisbf 1.8). */
+/** Tests how embeddings affect a provider's cooldown (docs/internals/aisbf 1.8). */
 export function embeddingsContract(subject: () => Subject, users: Users): void {
   const embedAsAlice = (provider: string) => subject().post('/api/u/alice/embeddings', { model: `${provider}/embed`, input: 'a' }, 'alice');
   const chatStatus = async (provider: string) => (await subject().chat({ model: `${provider}/chat-model` })).status;

@@ -6,36 +6,36 @@ import { itForUsers, type Users } from '../support/users.js';
 
 const DETAIL = z.object({ detail: z.string() });
 
-/** What a failing provider costs (docs/internals/aisbf 8, D4, D5, D6, 12.D). Providers rest for 6 s here. */
+/** Tests the effects of a failing provider (docs/internals/aisbf 8, D4, D5, D6, 12.D). Cooldowns last 6 s here. */
 export function failuresContract(subject: () => Subject, users: Users = 'users'): void {
   const disabledKey = (provider: string): string =>
     `${subject().lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`;
-  const rests = async (provider: string): Promise<boolean> =>
+  const isInCooldown = async (provider: string): Promise<boolean> =>
     Number(await subject().lab.redis.command('EXISTS', disabledKey(provider))) === 1;
 
   describe('failures', () => {
-    it.each(['alpha', 'beta'])('one failed direct call to %s is no cooldown yet, and the next success forgets it', async (provider) => {
+    it.each(['alpha', 'beta'])('one failed direct call to %s starts no cooldown, and a success resets the count', async (provider) => {
       const { lab } = subject();
       const model = `${provider}/chat-model`;
       for (let turn = 0; turn < 2; turn += 1) {
         await lab.upstreams.behave(provider, { kind: 'status', status: 400 });
         expect((await subject().chat({ model })).status).toBe(500);
         await lab.upstreams.revert();
-        expect(await rests(provider)).toBe(false);
+        expect(await isInCooldown(provider)).toBe(false);
         expect((await subject().chat({ model })).status).toBe(200);
       }
     });
 
-    it('failures are counted by each node for itself', async () => {
+    it('each node counts failures separately', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('gamma', { kind: 'status', status: 400 });
       for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(500);
       await lab.upstreams.revert();
-      expect(await rests('gamma')).toBe(false);
+      expect(await isInCooldown('gamma')).toBe(false);
       for (const on of lab.nodes) expect((await subject().chat({ model: 'gamma/chat-model', on })).status).toBe(200);
     });
 
-    itForUsers(users)("a user's own provider is counted anew with every call, and never rests", async () => {
+    itForUsers(users)("a user's own provider never enters a cooldown", async () => {
       const { lab } = subject();
       const chat = { model: 'user-provider/alice-home', as: 'alice' };
       await lab.upstreams.behave('alice-home', { kind: 'status', status: 500 });
@@ -46,7 +46,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       expect((await subject().chat(chat)).status).toBe(200);
     });
 
-    it('a rotation goes on where a member refuses a request, and says so in header and body where it is told to', async () => {
+    it('a rotation fails over if a member rejects a request, and reports it in headers and body if configured', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('alpha', { kind: 'status', status: 400 });
       const response = await subject().chat({ model: 'rotation/contract-notifies' });
@@ -65,14 +65,14 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       await subject().recovered('alpha');
     });
 
-    it('nothing is said where nothing was switched', async () => {
+    it('a response without a failover has no failover notice', async () => {
       const response = await subject().chat({ model: 'rotation/contract-notifies' });
       expect(servedBy(response)).toBe('alpha');
       expect(Object.keys(response.headers).filter((name) => name.startsWith('x-aisbf'))).toEqual([]);
       expect(response.json).not.toHaveProperty('aisbf_failover');
     });
 
-    it('a provider that Redis calls disabled by hand is refused on every node, and back at once', async () => {
+    it('a manual disable in Redis takes effect on every node at once, and so does its removal', async () => {
       const { lab } = subject();
       const key = `${lab.spec.environments.production.cachePrefix}aisbf:provider_manual_disabled:global:gamma`;
       await lab.redis.command('SET', key, '\0true');
@@ -83,7 +83,7 @@ export function failuresContract(subject: () => Subject, users: Users = 'users')
       noteAndHold(subject(), DETAIL.parse(refused[0]?.json).detail);
     });
 
-    it.each(['alpha', 'beta'])('the words of a failed call to %s', async (provider) => {
+    it.each(['alpha', 'beta'])('the error message of a failed call to %s', async (provider) => {
       const { lab } = subject();
       await lab.upstreams.behave(provider, { kind: 'status', status: 404 });
       const { status, json } = await subject().chat({ model: `${provider}/chat-model` });

@@ -4,7 +4,7 @@ import type { LabNode } from '../../../packages/lab/src/lab-parts.js';
 import type { Subject } from '../support/subject.js';
 import { itForUsers, type Users } from '../support/users.js';
 
-/** What a node does without its stores, and says nothing of (docs/internals/aisbf 3.1, 5, 12.D). Restarts the second node; comes last. */
+/** Tests how a node silently works without its stores (docs/internals/aisbf 3.1, 5, 12.D). It restarts the second node, so it runs last. */
 export function fallbacksContract(subject: () => Subject, users: Users = 'users'): void {
   const restarted = async (change: (node: LabNode) => Promise<void>): Promise<LabNode> => {
     const { second } = subject();
@@ -16,7 +16,7 @@ export function fallbacksContract(subject: () => Subject, users: Users = 'users'
   const UNKNOWN = { status: 403, json: { error: 'Invalid authentication token' } };
 
   describe('silent fallbacks', () => {
-    itForUsers(users)('MySQL gone at run time: global tokens go on, any other is answered 500; back again at once', async () => {
+    itForUsers(users)('MySQL lost at run time: global tokens work, others get 500, and the node recovers at once', async () => {
       const { lab, first } = subject();
       await first.wires.mysql.refuse();
       const [health, chat] = [await subject().get('/health', 'ops'), await subject().chat({ model: 'alpha/chat-model' })];
@@ -28,14 +28,14 @@ export function fallbacksContract(subject: () => Subject, users: Users = 'users'
       expect(lab.nodes.every((node) => node.running())).toBe(true);
     });
 
-    it('Redis gone at run time: answers come all the same, from the provider; back again they are shared', async () => {
+    it('Redis lost at run time: the provider serves chats, and they are shared again when Redis returns', async () => {
       const { lab, first, second } = subject();
       const prompt = randomUUID();
       const chat = (on: LabNode, word: string) => subject().chat({ model: 'beta/chat-model', prompt: `${prompt}${word}`, on });
       const cached = await chat(first, 'before');
       const before = await lab.upstreams.count('beta');
       await first.wires.redis.refuse();
-      // Released nodes look for it again and again: this takes half a minute.
+      // Released nodes retry Redis many times, so this takes 30 seconds.
       const alone = await chat(first, 'before');
       await first.wires.redis.revert();
       expect([cached.status, alone.status]).toEqual([200, 200]);
@@ -45,7 +45,7 @@ export function fallbacksContract(subject: () => Subject, users: Users = 'users'
       expect(shared.json).toEqual(kept.json);
     });
 
-    itForUsers(users)('MySQL unreachable at the start: from a file of its own, and no user known, also when MySQL is back', async () => {
+    itForUsers(users)('MySQL unreachable at start-up: the node uses SQLite and knows no user, even after MySQL returns', async () => {
       const node = await restarted((one) => one.wires.mysql.refuse());
       await node.wires.mysql.revert();
       expect((await subject().get('/health', 'ops', node)).status).toBe(200);
@@ -53,7 +53,7 @@ export function fallbacksContract(subject: () => Subject, users: Users = 'users'
       expect(await subject().get('/health', 'alice', node)).toMatchObject(UNKNOWN);
     });
 
-    it('Redis unreachable at the start: answers are kept in memory and shared with nobody', async () => {
+    it('Redis unreachable at start-up: responses are cached in memory and not shared', async () => {
       const node = await restarted((one) => one.wires.redis.refuse());
       const prompt = randomUUID();
       const count = () => subject().lab.upstreams.count('beta');

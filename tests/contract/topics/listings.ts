@@ -6,7 +6,7 @@ import { itForUsers, type Users } from '../support/users.js';
 
 const models = z.object({ object: z.literal('list'), data: z.array(z.looseObject({ id: z.string(), type: z.string() })) });
 
-/** What nodes say they have (docs/internals/aisbf 1.4). */
+/** Tests the listings of models, providers and routes (docs/internals/aisbf 1.4). */
 export function listingsContract(subject: () => Subject, users: Users = 'users'): void {
   describe('listings', () => {
     it.each([
@@ -32,7 +32,7 @@ export function listingsContract(subject: () => Subject, users: Users = 'users')
       expect((await subject().get('/api/v1/providers', 'ops', subject().second)).json).toEqual({ providers });
     });
 
-    it('/api/v1/providers/health: all in order', async () => {
+    it('/api/v1/providers/health: every provider is ok', async () => {
       const { json } = await subject().get('/api/v1/providers/health', 'ops');
       expect(json).toMatchObject({ alpha: { status: 'ok' }, beta: { status: 'ok' }, gamma: { status: 'ok' } });
     });
@@ -58,13 +58,13 @@ export function listingsContract(subject: () => Subject, users: Users = 'users')
       });
     });
 
-    it('what is unknown is 404, with the words replaced', async () => {
+    it('an unknown name gets 404 with a generic message', async () => {
       for (const path of ['/api/rotations/nope', '/api/autoselect/nope', '/api/v1/models/nope']) {
         expect(await subject().get(path, 'ops')).toMatchObject({ status: 404, json: { detail: 'Not found' } });
       }
     });
 
-    itForUsers(users)("a user's own providers are listed, but for /models; role admin sees the global rotations too", async () => {
+    itForUsers(users)("a user's own providers are listed except in /models, and an admin also sees the global rotations", async () => {
       expect((await subject().get('/api/u/alice/providers', 'alice')).json).toMatchObject({ providers: { 'alice-home': {} } });
       expect((await subject().get('/api/u/alice/models', 'alice')).json).toEqual({ object: 'list', data: [] });
       const { json } = await subject().get('/api/u/admin/rotations', 'admin', subject().second);

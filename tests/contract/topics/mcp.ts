@@ -16,7 +16,7 @@ const toolListing = z.object({
 
 const expectedTools = (isUser: boolean) => toolListing.parse({ tools: listTools(isUser) });
 
-/** The MCP server of a node (docs/internals/aisbf 1.3). */
+/** Tests the MCP server of a node (docs/internals/aisbf 1.3). */
 export function mcpContract(subject: () => Subject, users: Users): void {
   const rpc = (method: string, params?: object) => subject().post('/mcp', { jsonrpc: '2.0', id: 7, method, params });
   const call = (name: string, args: object = {}) => subject().post('/mcp/tools/call', { name, arguments: args });

@@ -7,12 +7,12 @@ import type { Users } from '../support/users.js';
 const BROKEN = { status: 500, text: 'Internal Server Error' };
 const DETAIL = z.object({ detail: z.string() });
 
-/** What is no chat: embeddings, speech, images, transcriptions (docs/internals/aisbf 1.8, 12.B 4, 12.B 5, 12.B 7). */
+/** Tests embeddings, speech, images and transcriptions (docs/internals/aisbf 1.8, 12.B 4, 12.B 5, 12.B 7). */
 export function otherCallsContract(subject: () => Subject, users: Users = 'users'): void {
   const call = (path: string, model: string, as = 'ops'): Promise<Response> =>
     subject().post(path, { model, input: 'hello', prompt: 'hello', voice: 'any' }, as);
 
-  describe('calls that are no chat', () => {
+  describe('calls other than chats', () => {
     it.each([
       ['/api/v1/embeddings', 'alpha'],
       ['/api/v1/embeddings', 'beta'],
@@ -20,7 +20,7 @@ export function otherCallsContract(subject: () => Subject, users: Users = 'users
       ['/api/v1/audio/speech', 'beta'],
       ['/api/v1/images/generations', 'alpha'],
       ['/api/v1/images/generations', 'beta'],
-    ] as const)('%s of %s is refused, whatever the provider can do', async (path, provider) => {
+    ] as const)('%s of %s fails without reaching the provider', async (path, provider) => {
       const before = await subject().lab.upstreams.count(provider);
       const { status, json } = await call(path, `${provider}/chat-model`);
       const { detail } = DETAIL.parse(json);
@@ -31,7 +31,7 @@ export function otherCallsContract(subject: () => Subject, users: Users = 'users
       noteAndHold(subject(), `${status} ${detail}`);
     });
 
-    it('three of them put a healthy provider to rest, on every node', async () => {
+    it('three such calls put a healthy provider into cooldown on every node', async () => {
       const { second } = subject();
       for (let turn = 0; turn < 3; turn += 1) expect((await call('/api/v1/embeddings', 'rests-by-calls/chat-model')).status).toBe(500);
       expect((await subject().chat({ model: 'rests-by-calls/chat-model', on: second })).status).toBe(503);

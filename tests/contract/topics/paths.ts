@@ -4,10 +4,10 @@ import { completion, type Subject, servedBy } from '../support/subject.js';
 const messages = [{ role: 'user', content: 'paths' }];
 const BROKEN = { status: 500, text: 'Internal Server Error' };
 
-/** Other ways to a chat, and scopes (docs/internals/aisbf 1.5, 1.6, 12.B 2, 12.B 3, 12.C). */
+/** Tests the other chat endpoints, and token scopes (docs/internals/aisbf 1.5, 1.6, 12.B 2, 12.B 3, 12.C). */
 export function pathsContract(subject: () => Subject): void {
   describe('paths', () => {
-    it("a provider's own path: what stands before the model's first slash is thrown away", async () => {
+    it("a provider's own path ignores the part of the model before the first slash", async () => {
       const response = await subject().post('/api/gamma/chat/completions', { model: 'anything/chat-model', messages });
       expect(servedBy(response)).toBe('gamma');
     });
@@ -24,18 +24,18 @@ export function pathsContract(subject: () => Subject): void {
       expect(servedBy(await subject().post(path, { model, messages }))).toBe(provider);
     });
 
-    it.each(['autoselections/chat-default', 'rotations/chat-thorough'])('%s is understood as well', async (model) => {
+    it.each(['autoselections/chat-default', 'rotations/chat-thorough'])('%s is accepted too', async (model) => {
       expect(completion.safeParse((await subject().chat({ model })).json).success).toBe(true);
     });
 
-    it("more than a provider's name is somebody else's on the market: not found", async () => {
+    it('a user-provider model with a further segment is treated as a market model and not found', async () => {
       expect(await subject().chat({ model: 'user-provider/alice-home/chat-model', as: 'alice' })).toMatchObject({
         status: 404,
         json: { detail: 'Not found' },
       });
     });
 
-    it("a user's autoselect answers 500, existing or not; an unknown rotation of the user's is refused", async () => {
+    it("a user's autoselect gets 500 whether it exists or not, and an unknown user rotation is rejected", async () => {
       expect(await subject().chat({ model: 'user-autoselect/nope', as: 'alice' })).toMatchObject(BROKEN);
       expect(await subject().chat({ model: 'user-rotation/nope', as: 'alice' })).toMatchObject({
         status: 400,
@@ -43,7 +43,7 @@ export function pathsContract(subject: () => Subject): void {
       });
     });
 
-    it('an existing rotation of a user answers 500, unless a global one of its id left an answer in the cache', async () => {
+    it("a user's rotation gets 500, unless a global rotation with its id has cached the response", async () => {
       const { lab, second } = subject();
       const { schema } = lab.spec.environments.production;
       await lab.mysql.root(
@@ -80,7 +80,7 @@ export function pathsContract(subject: () => Subject): void {
       expect(await scoped(scope, path)).toMatchObject({ status: 403, json: { error } });
     });
 
-    it('a token that was revoked is unknown, and known again at once', async () => {
+    it('revoking and restoring a token take effect at once', async () => {
       const { lab, second } = subject();
       const { schema } = lab.spec.environments.production;
       const set = (to: number) =>

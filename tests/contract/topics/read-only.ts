@@ -12,7 +12,7 @@ function releaseOf({ name }: Subject): Release | undefined {
   return known.find((one) => one.name === name);
 }
 
-/** What `aisbf-check contract verify` asks of anybody's node, held against what the release's own nodes showed. */
+/** Runs the read-only probes of `aisbf-check contract verify`, and compares the results with those of the released nodes. */
 export function readOnlyContract(subject: () => Subject): void {
   const node = () => ({
     url: subject().second.url,
@@ -20,14 +20,14 @@ export function readOnlyContract(subject: () => Subject): void {
     user: { name: 'alice', token: subject().token('alice') },
   });
 
-  describe('without harm', () => {
+  describe('read-only probes', () => {
     it.each(behaviours.map((behaviour) => [behaviour.title, behaviour] as const))('%s', async (_title, behaviour) => {
       const shown = await seen(node(), behaviour);
       note({ id: behaviour.id, seen: shown ?? 'nothing' });
       expect(shown).toBe(releaseOf(subject())?.behaviours[behaviour.id]);
     });
 
-    it('all of it together names this release and no other', async () => {
+    it('together they identify this release and no other', async () => {
       const [first, second] = likest(known, await look(node(), behaviours));
       expect(first).toMatchObject({ name: subject().name, departures: [] });
       expect(second?.departures).not.toEqual([]);

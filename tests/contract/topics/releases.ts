@@ -4,12 +4,12 @@ import { RELEASES, releaseLike } from '../../../packages/fake-aisbf/src/releases
 import { SPARES } from '../support/spares.js';
 import type { Subject } from '../support/subject.js';
 
-/** What differs between the releases (docs/internals/aisbf 12.A, D4, D5, D8). */
+/** Tests the differences between releases (docs/internals/aisbf 12.A, D4, D5, D8). */
 export function releasesContract(subject: () => Subject): void {
   const has = (quirk: string): boolean => releaseLike(subject().release, RELEASES)?.quirks.includes(quirk) === true;
 
-  describe('what differs between releases', () => {
-    it('a resting provider: from 0.99.92 on the 503 names it and the reason', async () => {
+  describe('differences between releases', () => {
+    it('from 0.99.92 on, the 503 of a provider in cooldown names the provider and the reason', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('gamma', { kind: 'status', status: 500 });
       for (let turn = 0; turn < 2; turn += 1) await subject().chat({ model: 'rests-named/chat-model' });
@@ -22,7 +22,7 @@ export function releasesContract(subject: () => Subject): void {
       expect(z.object({ detail: z.string() }).parse(resting.json).detail).toMatch(words);
     });
 
-    it('an upstream that limits: from 0.99.92 on a direct call passes the 429 on', async () => {
+    it('from 0.99.92 on, a direct call passes on the 429 of an upstream', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('alpha', { kind: 'status', status: 429, retryAfter: 1 });
       const limited = await subject().chat({ model: 'alpha/chat-model' });
@@ -31,7 +31,7 @@ export function releasesContract(subject: () => Subject): void {
       await subject().recovered('alpha');
     });
 
-    it('models listed: from 0.99.92 on with max_request_tokens', async () => {
+    it('from 0.99.92 on, listed models have max_request_tokens', async () => {
       const { json } = await subject().get('/api/models');
       const { data } = z.object({ data: z.array(z.looseObject({ type: z.string() })) }).parse(json);
       const providers = data.filter(({ type }) => type === 'provider');

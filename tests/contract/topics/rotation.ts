@@ -1,23 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { completion, type Subject, servedBy } from '../support/subject.js';
 
-/** Order, failover, cooldown (docs/internals/aisbf 1.7, 5.4, 12.C). The lab's own providers rest for 6 s here, those called `rests-` for good. */
+/**
+ * Tests order, failover and cooldown (docs/internals/aisbf 1.7, 5.4, 12.C). The cooldown of the lab's providers lasts 6 s here, and that of
+ * the `rests-` providers outlasts the suite.
+ */
 export function rotationContract(subject: () => Subject): void {
   describe('rotation', () => {
-    it('equal weights take turns from the first slot on, in each process for itself', async () => {
+    it('members with equal weights alternate, starting with the first in each process', async () => {
       const order: string[] = [];
       for (let turn = 0; turn < 4; turn += 1) order.push(servedBy(await subject().chat({ model: 'rotation/contract-turns' })));
       expect(order).toEqual(['alpha', 'beta', 'gamma', 'alpha']);
     });
 
-    it('a weight is a priority: the highest is always asked', async () => {
+    it('a weight is a priority: the highest always serves', async () => {
       for (let turn = 0; turn < 3; turn += 1) expect(servedBy(await subject().chat({ model: 'rotation/chat-thorough' }))).toBe('gamma');
     });
 
     it.each([
       ['an error', { kind: 'status', status: 500 }, 'rests-by-error'],
       ['a refused connection', { kind: 'refuse' }, 'rests-refused'],
-    ] as const)('%s of the first fails over to the next, and the first rests on every node', async (_what, behaviour, first) => {
+    ] as const)('%s of the first member causes a failover, and a cooldown on every node', async (_what, behaviour, first) => {
       const { lab, second } = subject();
       await lab.upstreams.behave('gamma', behaviour);
       const response = await subject().chat({ model: `rotation/${first}` });
@@ -35,13 +38,13 @@ export function rotationContract(subject: () => Subject): void {
       const key = `${lab.spec.environments.production.cachePrefix}aisbf:provider_disabled:gamma`;
       const ttl = Number(await lab.redis.command('TTL', key));
       expect(ttl).toBeGreaterThan(0);
-      // Sixty seconds longer than the provider rests.
+      // The key lives 60 seconds longer than the cooldown.
       expect(ttl).toBeLessThanOrEqual(66);
-      // Its rest ends by itself, on every node.
+      // The cooldown ends by itself on every node.
       await subject().recovered('gamma');
     });
 
-    it('when all fail, a completion that is none is answered with 429', async () => {
+    it('if all members fail, the response is 429 with an error in the form of a completion', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('gamma', { kind: 'status', status: 500 });
       const response = await subject().chat({ model: 'rotation/rests-alone' });
@@ -57,7 +60,7 @@ export function rotationContract(subject: () => Subject): void {
     it.each([
       ['alpha', 'rests-like-alpha'],
       ['beta', 'rests-like-beta'],
-    ] as const)('two failed direct calls to %s are a cooldown: 503', async (provider, spare) => {
+    ] as const)('two failed direct calls to %s start a cooldown, and the next gets 503', async (provider, spare) => {
       const { lab } = subject();
       await lab.upstreams.behave(provider, { kind: 'status', status: 500 });
       const model = `${spare}/chat-model`;
@@ -68,7 +71,7 @@ export function rotationContract(subject: () => Subject): void {
       expect(resting.status).toBe(503);
     });
 
-    it('an upstream that answers no JSON is a failed call', async () => {
+    it('malformed JSON from an upstream is a failed call', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('alpha', { kind: 'broken-json' });
       const response = await subject().chat({ model: 'alpha/chat-model' });

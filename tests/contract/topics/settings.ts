@@ -7,7 +7,7 @@ import type { NodeSetup } from '../../../packages/lab/src/files/node-files.js';
 import { REAL_TIMEOUT_MS } from '../../lab/released/released.js';
 import type { Subject } from '../support/subject.js';
 
-/** What a node's own aisbf.json decides, and another node's does not (docs/internals/aisbf 2, 5, 12.D). Restarts the second node. */
+/** Tests the settings that each node takes from its own aisbf.json (docs/internals/aisbf 2, 5, 12.D). It restarts the second node. */
 export function settingsContract(subject: () => Subject): void {
   const restartedWith = (change: (setup: NodeSetup) => NodeSetup): void => {
     beforeAll(async () => {
@@ -27,7 +27,7 @@ export function settingsContract(subject: () => Subject): void {
     general: { requests_per_minute: 100, requests_per_hour: 1000 },
   };
 
-  describe('settings of one node: its response cache under another prefix for 7 s, clients limited', () => {
+  describe('settings of one node: another cache prefix, a TTL of 7 s and client rate limits', () => {
     restartedWith(({ aisbf, ...setup }) => ({
       ...setup,
       aisbf: {
@@ -37,7 +37,7 @@ export function settingsContract(subject: () => Subject): void {
       },
     }));
 
-    it('its entries lie there, as long as it says', async () => {
+    it('its cache entries have that prefix and TTL', async () => {
       const { lab, second } = subject();
       const prompt = randomUUID();
       const key = `contract:other:${cacheKey({ endpoint: 'http://alpha.internal', model: 'chat-model', messages: [{ role: 'user', content: prompt }] })}`;
@@ -47,7 +47,7 @@ export function settingsContract(subject: () => Subject): void {
       expect(ttl).toBeLessThanOrEqual(7);
     });
 
-    it('it is served nothing of the others', async () => {
+    it('it gets no cached response of other nodes', async () => {
       const { lab, first, second } = subject();
       const prompt = randomUUID();
       const before = await lab.upstreams.count('beta');
@@ -55,7 +55,7 @@ export function settingsContract(subject: () => Subject): void {
       expect((await lab.upstreams.count('beta')) - before).toBe(2);
     });
 
-    it('a client that asks too often is told how long to wait; /health is spared, and so is the other node', async () => {
+    it('a client over the limit gets the time to wait, while /health and the other node are not limited', async () => {
       const { first, second } = subject();
       const sent: number[] = [];
       let refused = await subject().get('/api/rotations', 'ops', second);
@@ -72,15 +72,15 @@ export function settingsContract(subject: () => Subject): void {
     restartedWith(({ aisbf, ...setup }) => ({ ...setup, aisbf: { ...aisbf, auth: { ...aisbf.auth, enabled: false } } }));
 
     it.each([
-      ['nobody', undefined],
+      ['a request without a token', undefined],
       ['a global token', 'ops'],
       ['a user', 'alice'],
-    ])('lets %s in', async (_who, as) => {
+    ])('accepts %s', async (_who, as) => {
       const { second } = subject();
       expect(await subject().get('/health', as, second)).toMatchObject({ status: 200, json: { status: 'ok' } });
     });
 
-    it('has no users: their listings ask for authentication', async () => {
+    it('knows no users, so their listings require authentication', async () => {
       const { second } = subject();
       expect(await subject().get('/api/u/alice/models', 'alice', second)).toMatchObject({
         status: 401,
@@ -89,10 +89,10 @@ export function settingsContract(subject: () => Subject): void {
     });
   });
 
-  describe('settings of one node: a rotations.json that is no JSON', () => {
+  describe('settings of one node: a malformed rotations.json', () => {
     restartedWith((setup) => ({ ...setup, rotationsText: '{"rotations": {' }));
 
-    it('is kept aside, and the node runs without any', async () => {
+    it('is set aside, and the node runs without rotations', async () => {
       const { first, second, lab } = subject();
       expect(await readdir(join(second.home, '.aisbf'))).toContainEqual(expect.stringMatching(/^rotations\.json\.corrupted\.\d+$/));
       expect((await subject().get('/', undefined, second)).json).toMatchObject({ rotations: [] });
@@ -101,7 +101,7 @@ export function settingsContract(subject: () => Subject): void {
       });
     });
 
-    it('refuses a rotation with the names it knows: none; and serves the rest', async () => {
+    it('rejects a rotation with an empty list of names, and serves other routes', async () => {
       const { second } = subject();
       expect(await subject().chat({ model: 'rotation/chat-quick', on: second })).toMatchObject({
         status: 400,

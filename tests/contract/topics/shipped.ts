@@ -5,15 +5,15 @@ import type { Subject } from '../support/subject.js';
 
 const BROKEN = { status: 500, text: 'Internal Server Error' };
 
-/** What every release so far ships broken, beside what other topics say of it (docs/internals/aisbf 12.B 1, 12.B 6, 12.B 11). */
+/** Tests the defects of every release so far that no other topic covers (docs/internals/aisbf 12.B 1, 12.B 6, 12.B 11). */
 export function shippedContract(subject: () => Subject): void {
   describe('broken as shipped', () => {
-    it('a provider of type openai is on the node, and in no listing of models', async () => {
+    it('a provider of type openai is configured but missing from the model listings', async () => {
       expect((await subject().get('/')).json).toMatchObject({ providers: expect.arrayContaining(['contract-openai']) });
       expect((await subject().get('/api/models')).text).not.toContain('contract-openai');
     });
 
-    it('a provider of type openai answers nobody, and its health says why', async () => {
+    it('a provider of type openai fails every chat, and its health gives the reason', async () => {
       expect(await subject().chat({ model: 'contract-openai/chat-model' })).toMatchObject(BROKEN);
       const { json } = await subject().get('/api/v1/providers/health', 'ops');
       const { status, detail } = z
@@ -22,13 +22,13 @@ export function shippedContract(subject: () => Subject): void {
       noteAndHold(subject(), `${status}: ${detail}`);
     });
 
-    it('/api/v1/completions answers 500', async () => {
+    it('/api/v1/completions responds 500', async () => {
       expect(await subject().post('/api/v1/completions', { model: 'alpha/chat-model', prompt: 'hello' })).toMatchObject(BROKEN);
     });
 
-    it('while an ollama provider is waited for, the node answers others', async () => {
+    it('a node serves other requests while it waits for an ollama provider', async () => {
       const { lab } = subject();
-      const chat = await underWay('alpha');
+      const chat = await startHangingChat('alpha');
       const health = await subject().get('/health', 'ops');
       const done = chat.done();
       await lab.upstreams.revert();
@@ -36,11 +36,11 @@ export function shippedContract(subject: () => Subject): void {
       expect((await chat.answer).status).toBe(200);
     });
 
-    it('while a kilo provider is waited for, the node answers nobody', async () => {
+    it('a node serves no other request while it waits for a kilo provider', async () => {
       const { lab, second } = subject();
-      const chat = await underWay('beta');
-      const health = settling(subject().get('/health', 'ops'));
-      // As long as the other node takes for twenty answers.
+      const chat = await startHangingChat('beta');
+      const health = track(subject().get('/health', 'ops'));
+      // The test waits for as long as the other node needs for 20 responses.
       for (let turn = 0; turn < 20; turn += 1) expect((await subject().get('/health', 'ops', second)).status).toBe(200);
       const done = health.done();
       await lab.upstreams.revert();
@@ -49,7 +49,7 @@ export function shippedContract(subject: () => Subject): void {
     });
   });
 
-  function settling<T>(response: Promise<T>): { readonly answer: Promise<T>; done(): boolean } {
+  function track<T>(response: Promise<T>): { readonly answer: Promise<T>; done(): boolean } {
     let settled = false;
     const both = response.finally(() => {
       settled = true;
@@ -57,12 +57,12 @@ export function shippedContract(subject: () => Subject): void {
     return { answer: both, done: () => settled };
   }
 
-  /** A chat whose provider was asked and says nothing before it is healed. */
-  async function underWay(provider: string) {
+  /** Starts a chat, and returns when it has reached the provider. The provider hangs until its behaviour is reverted. */
+  async function startHangingChat(provider: string) {
     const { upstreams } = subject().lab;
     const before = await upstreams.count(provider);
     await upstreams.behave(provider, { kind: 'hang' });
-    const chat = settling(subject().chat({ model: `${provider}/chat-model` }));
+    const chat = track(subject().chat({ model: `${provider}/chat-model` }));
     await expect.poll(() => upstreams.count(provider), { timeout: 30_000 }).toBeGreaterThan(before);
     return chat;
   }

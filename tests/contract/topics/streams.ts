@@ -5,12 +5,12 @@ import type { Response, Subject } from '../support/subject.js';
 const lines = ({ text }: Response): readonly string[] => text.split('\n').filter((line) => line !== '');
 const EVENTS = /^text\/event-stream/;
 
-/** Streams, and how they fail: always with 200 (docs/internals/aisbf 1.6, 12.B 10, 12.D). */
+/** Tests streams, which have status 200 even if they fail (docs/internals/aisbf 1.6, 12.B 10, 12.D). */
 export function streamsContract(subject: () => Subject): void {
   const stream = (provider: string): Promise<Response> => subject().chat({ model: `${provider}/chat-model`, more: { stream: true } });
 
   describe('streams', () => {
-    it('of a kilo provider: whole, and [DONE] at the end', async () => {
+    it('a kilo provider streams completely and ends with [DONE]', async () => {
       const response = await stream('beta');
       expect(response.status).toBe(200);
       expect(response.headers['content-type']).toMatch(EVENTS);
@@ -18,14 +18,14 @@ export function streamsContract(subject: () => Subject): void {
       expect(response.text).toMatch(/"finish_reason": ?"stop"/);
     });
 
-    it('of a rotation over a kilo provider: the same', async () => {
+    it('a rotation over a kilo provider ends with [DONE] too', async () => {
       const response = await subject().chat({ model: 'rotation/coding-quick', more: { stream: true } });
       expect(response.status).toBe(200);
       expect(response.headers['content-type']).toMatch(EVENTS);
       expect(lines(response).at(-1)).toBe('data: [DONE]');
     });
 
-    it('of an ollama provider: one line, an error', async () => {
+    it('an ollama provider streams one line with an error', async () => {
       const response = await stream('gamma');
       expect(response.status).toBe(200);
       expect(lines(response)).toEqual([expect.stringMatching(/^data: \{"error": ?"name 'logging' is not defined"\}$/)]);
@@ -33,7 +33,7 @@ export function streamsContract(subject: () => Subject): void {
       noteAndHold(subject(), lines(response).join(' '));
     });
 
-    it('that its upstream refuses: 200, one error line, no [DONE]; and the provider rests at once, on every node', async () => {
+    it('a rejected stream has status 200 and one error line, and starts a cooldown on every node at once', async () => {
       const { lab, second } = subject();
       await lab.upstreams.behave('beta', { kind: 'status', status: 400 });
       const refused = await stream('rests-by-stream');
@@ -44,7 +44,7 @@ export function streamsContract(subject: () => Subject): void {
       expect(elsewhere.status).toBe(503);
     });
 
-    it('that its upstream cuts: 200, no finish_reason', async () => {
+    it('a truncated stream has status 200 and no finish_reason', async () => {
       const { lab } = subject();
       await lab.upstreams.behave('beta', { kind: 'truncated-stream' });
       const cut = await stream('beta');

@@ -5,7 +5,7 @@ const tools = [{ type: 'function', function: { name: 'get_order', parameters: { 
 const everyField = { tools, tool_choice: 'required', max_tokens: 9, response_format: { type: 'json_object' }, top_p: 0.5, seed: 1 };
 const getOrder = { function: { name: 'get_order', arguments: '{"id":4711}' } };
 
-/** Which fields of a chat reach a provider, and how its tool calls come back (docs/internals/aisbf 1.6). */
+/** Tests which fields of a chat reach a provider, and how its tool calls are returned (docs/internals/aisbf 1.6). */
 export function toolsContract(subject: () => Subject): void {
   const lastFields = async (provider: string) => (await subject().lab.upstreams.requests(provider)).at(-1)?.fields.toSorted();
 
@@ -29,7 +29,7 @@ export function toolsContract(subject: () => Subject): void {
       expect(text).toMatch(/"name": "get_order".*"arguments": "\{\\"id\\":4711\}".*"finish_reason": "tool_calls"/s);
     });
 
-    it('an ollama provider gets no tools, and answers with a text', async () => {
+    it('an ollama provider gets no tools, and responds with text', async () => {
       expect(servedBy(await subject().chat({ model: 'alpha/chat-model', more: everyField }))).toBe('alpha');
       expect(await lastFields('alpha')).toEqual(['model', 'options', 'prompt', 'stream']);
     });

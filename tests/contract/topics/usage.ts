@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Subject } from '../support/subject.js';
 
-/** What is written to MySQL about a call (docs/internals/aisbf 12.C, 12.H). */
+/** Tests what a node writes to MySQL about a call (docs/internals/aisbf 12.C, 12.H). */
 export function usageContract(subject: () => Subject): void {
   const rows = async (identity: string): Promise<number> => {
     const { lab } = subject();
@@ -21,7 +21,7 @@ export function usageContract(subject: () => Subject): void {
     ]);
     return Number(row?.['used']) === 1;
   };
-  const forget = (): Promise<unknown> => {
+  const clearLastUsed = (): Promise<unknown> => {
     const { lab } = subject();
     return lab.mysql.root(`UPDATE ${lab.spec.environments.production.schema}.user_api_tokens SET last_used = NULL`);
   };
@@ -30,32 +30,32 @@ export function usageContract(subject: () => Subject): void {
     it.each([
       ["a user's own provider", 'alice', 'user-provider/alice-home'],
       ['a global provider on the path of role admin', 'admin', 'gamma/chat-model'],
-    ] as const)('an executed chat over %s writes one row and the time; a cached one nothing', async (_name, as, model) => {
+    ] as const)('an executed chat over %s writes one row and last_used, and a cached chat writes nothing', async (_name, as, model) => {
       const prompt = randomUUID();
-      await forget();
+      await clearLastUsed();
       const before = await rows(as);
       expect((await subject().chat({ model, as, prompt })).status).toBe(200);
       await expect.poll(() => rows(as), { timeout: 10_000 }).toBe(before + 1);
       expect(await lastUsed(as)).toBe(true);
-      await forget();
+      await clearLastUsed();
       expect((await subject().chat({ model, as, prompt, on: subject().second })).status).toBe(200);
       expect(await rows(as)).toBe(before + 1);
       expect(await lastUsed(as)).toBe(false);
     });
 
-    it('an autoselect writes two rows, its choice and the chat; a rotation over a kilo provider none', async () => {
+    it('an autoselect writes rows for its selection and the chat, and a rotation over a kilo provider writes none', async () => {
       const before = await rows('admin');
       expect((await subject().chat({ model: 'autoselect/chat-default', as: 'admin' })).status).toBe(200);
       await expect.poll(() => rows('admin'), { timeout: 10_000 }).toBe(before + 2);
-      await forget();
+      await clearLastUsed();
       expect((await subject().chat({ model: 'rotation/coding-quick', as: 'admin' })).status).toBe(200);
-      // Rows come in order: after the direct chat's, one of the rotation would be there.
+      // Rows are written in order, so a row of the rotation would exist once that of the direct chat does.
       expect((await subject().chat({ model: 'gamma/chat-model', as: 'admin' })).status).toBe(200);
       await expect.poll(() => rows('admin'), { timeout: 10_000 }).toBe(before + 3);
     });
 
     it('reads and refused chats write nothing', async () => {
-      await forget();
+      await clearLastUsed();
       const before = await rows('bob');
       await subject().get('/api/u/bob/rotations', 'bob');
       await subject().chat({ model: 'user-provider/nope', as: 'bob' });
@@ -63,7 +63,7 @@ export function usageContract(subject: () => Subject): void {
       expect(await lastUsed('bob')).toBe(false);
     });
 
-    it('a row that is new is not seen by a node that has read this user; one that has not sees it', async () => {
+    it('a new provider row is seen only by a node that has not yet loaded the user', async () => {
       const { lab, first, second } = subject();
       const { schema } = lab.spec.environments.production;
       expect((await subject().chat({ model: 'user-provider/bob-home', as: 'bob', on: first })).status).toBe(200);

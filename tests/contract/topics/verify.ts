@@ -7,14 +7,14 @@ import type { Subject } from '../support/subject.js';
 const known = knownReleases();
 const WITHOUT_USER = behaviours.filter(({ request: { as } }) => as !== 'user').map(({ id }) => id);
 
-/** `aisbf-check contract verify` as a user would run it: the right release by name, no departure, and an honest word where two look alike. */
+/** Tests that `aisbf-check contract verify` names the right release, and names all candidates if it cannot distinguish them. */
 export function verifyContract(subject: () => Subject): void {
   const tokens = () => ({ global: subject().token('ops'), user: subject().token('alice') });
-  const sent = (...words: readonly string[]) => verify(tokens(), '--url', subject().second.url, ...words);
+  const runVerify = (...words: readonly string[]) => verify(tokens(), '--url', subject().second.url, ...words);
 
   describe('contract verify', () => {
-    it('names the release and no departure', async () => {
-      const { stdout, stderr, exitCode } = await sent(...AS_ALICE);
+    it('names the release and reports no difference', async () => {
+      const { stdout, stderr, exitCode } = await runVerify(...AS_ALICE);
       expect(stderr).toBe('');
       expect(stdout.split('\n')[0]).toBe(
         `${subject().second.url} behaves like AISBF ${subject().name}: ${behaviours.length} of ${behaviours.length} behaviours`,
@@ -23,10 +23,10 @@ export function verifyContract(subject: () => Subject): void {
       expect(exitCode).toBe(0);
     });
 
-    it('without a user it names those that only a user could tell apart', async () => {
+    it('without a user token, names every release that only a user could distinguish', async () => {
       const own = known.find(({ name }) => name === subject().name);
       const alike = known.filter((one) => WITHOUT_USER.every((id) => one.behaviours[id] === own?.behaviours[id]));
-      const { stdout, exitCode } = await sent('--json');
+      const { stdout, exitCode } = await runVerify('--json');
       const document: { like: readonly string[]; notSeen: readonly { gap: string }[] } = JSON.parse(stdout);
       expect([...document.like].sort()).toEqual(alike.map(({ name }) => name).sort());
       expect(document).toMatchObject({ problem: null, departures: [], exitCode: 0 });

@@ -5,7 +5,7 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 
-/** Causes in the database that look like failures of users, providers or nodes, on a real server. */
+/** These tests use a real server for database faults that look like failures of users, providers or nodes. */
 
 let lab: Lab;
 beforeAll(async () => {
@@ -27,7 +27,7 @@ async function findingsWith(inject: string, revert: string) {
   }
 }
 
-it("a table that the nodes' account may not read is named, and no provider", async () => {
+it("names a table that the nodes' account may not read, and suspects no provider", async () => {
   const { schema, account } = lab.spec.environments.production;
   const tables = (await lab.mysql.root(`SHOW TABLES FROM ${schema}`)).flatMap(Object.values).filter((table) => table !== 'user_providers');
   const grants = tables.map((table) => `GRANT ALL ON ${table} TO '${account}'@'%';`).join(' ');
@@ -36,19 +36,19 @@ it("a table that the nodes' account may not read is named, and no provider", asy
   ).toEqual([["The nodes' MySQL account may not read user_providers", 'mysql']]);
 });
 
-it("one user's malformed configuration is named, and neither the user nor a provider", async () => {
+it("names one user's malformed configuration, and suspects neither the user nor a provider", async () => {
   const set = (value: string) => `UPDATE user_providers SET config = ${value} WHERE provider_id = 'bob-home'`;
   expect(await findingsWith(set("CONCAT('x', config)"), set('SUBSTRING(config, 2)'))).toEqual([
     ['A row of user_providers holds malformed JSON', 'mysql'],
   ]);
 });
 
-it('the tokens of all users changed at once are one finding', async () => {
+it('reports one finding if the tokens of all users change at once', async () => {
   const reverse = 'UPDATE user_api_tokens SET token = REVERSE(token)';
   expect(await findingsWith(reverse, reverse)).toEqual([['No node knows the token of any user', 'mysql']]);
 });
 
-it('a usage table that accepts no rows is named, although every chat completes', async () => {
+it('names a usage table that accepts no rows, although every chat completes', async () => {
   const trigger = "CREATE TRIGGER no_rows BEFORE INSERT ON user_token_usage FOR EACH ROW SIGNAL SQLSTATE '45000'";
   expect(await findingsWith(trigger, 'DROP TRIGGER no_rows')).toEqual([['Completed chats leave no usage rows in MySQL', 'mysql']]);
 });

@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const MYSQL = 'mysql: { url: "${AISBF_MYSQL_URL}" }';
 const WRITABLE = 'mysql: { url: "${AISBF_MYSQL_URL}", writeUrl: "${AISBF_MYSQL_WRITE_URL}" }';
 const ROWS = 'SELECT provider_id FROM user_providers p JOIN users u ON u.id = p.user_id WHERE u.username = ?';
 
-/** What a cluster file lacks, the rest of it, and the exit code with `spends` if a declared route cannot be called. */
+/** Each row has what a cluster file lacks, its remaining lines, and the exit code with `spends` if a declared route cannot be called. */
 const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly string[], withSpends?: 1 | 2])[] = [
   ['a user, where rows may be written', () => [`identities: [${OPS}]`, WRITABLE]],
   ['an account that writes, and a direct route', () => [`identities: [${OPS}, ${ALICE}]`, MYSQL]],
@@ -30,7 +30,7 @@ const FILES: readonly (readonly [lacks: string, lines: (lab: Lab) => readonly st
     () => [`identities: [${OPS}, ${ALICE}]`, 'routes: [{ id: b, model: "beta/chat-model", expect: { streaming: true } }]'],
   ],
   [
-    'a role, for one of two who are to ask at once',
+    'a role, for one of two concurrent callers',
     () => [
       `identities: [${OPS}, ${ALICE}]`,
       'routes: [{ id: a, model: "alpha/chat-model", identities: [ops] }, { id: b, model: "beta/chat-model", identities: [alice] }]',
@@ -64,7 +64,7 @@ describe('a file that lacks', () => {
   });
 
   it.each(FILES.map(([lacks, lines, withSpends = 0]) => ({ lacks, lines, withSpends })))(
-    '$lacks: a healthy cluster ends with 0 unless a declared route cannot be called',
+    '$lacks: a healthy cluster exits 0 unless a declared route cannot be called',
     async ({ lines, withSpends }) => {
       const file = join(folder, 'cluster.yaml');
       const nodes = lab.nodes.map(({ url }) => `"${url}"`).join(', ');

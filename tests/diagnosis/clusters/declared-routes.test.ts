@@ -46,7 +46,7 @@ async function diagnose(nodes: readonly FakeAisbf[], file: object) {
   const cluster = parseCluster(text, { file: 'aisbf-check.yaml', env, readFile: () => '' });
   const run = () => runAndReplay({ cluster, checks: CHECKS, allow: ['spends'] });
   let result = await run();
-  // A run that this machine held up excuses its time-outs, so it shows nothing about them.
+  // A run on an overloaded machine discounts its time-outs, so it proves nothing about them and is repeated.
   for (let runs = 1; runs < MAX_RUNS && result.document.exitCode === 2 && wasTooBusy(result); runs += 1) result = await run();
   const { document, view } = result;
   const resultsOf = (check: string) => view.cells.filter(({ cell }) => cell.check === check).map(({ verdict }) => verdict.status);
@@ -82,7 +82,7 @@ describe('an expectation that fails on every node', () => {
     ['rotation:chat', { content: 'Paris', maxTokens: 1000 }, 'expected: content that matches Paris', /^received: ".+"/],
     ['alpha/chat-model', { status: 403 }, 'expected: status 403', /^received: 200$/],
     ['rotation:absent', { status: 403 }, 'expected: status 403', /^received: 400 .*not found/],
-  ])('of %s, %j, is its own finding', async (model, expectation, expected, received) => {
+  ])('of %s, %j, is reported as a separate finding', async (model, expectation, expected, received) => {
     const other = route('beta/chat-model', { id: 'other' });
     const { exitCode, findings, facts } = await diagnose(await twoNodes(), { routes: [route(model, { expect: expectation }), other] });
     expect(findings).toMatchObject([{ id: 'route-expectation-fails', fix: null, culprits: [{ factor: 'route', level: 'app' }] }]);
@@ -93,7 +93,7 @@ describe('an expectation that fails on every node', () => {
   test.each([
     [{ maxLatencyMs: 100 }, 'expected: at most 100 ms (maxLatencyMs)'],
     [{ maxTokens: 1 }, 'expected: at most 1 tokens (maxTokens)'],
-  ])('of a limit, %j, is a matter of route policy', async (expectation, expected) => {
+  ])('of a limit, %j, is reported with the fix route-policy', async (expectation, expected) => {
     const nodes = await twoNodes();
     for (const node of nodes) node.behave({ kind: 'slow', ms: 'maxLatencyMs' in expectation ? 2500 : 0 });
     const { findings, facts } = await diagnose(nodes, { routes: [route('rotation:only', { expect: expectation })] });
@@ -101,7 +101,7 @@ describe('an expectation that fails on every node', () => {
     expect(facts).toContain(expected);
   });
 
-  test('is not claimed if another node meets it', async () => {
+  test('is not reported if one node meets it', async () => {
     const nodes = await twoNodes();
     nodes[0]?.behave({ kind: 'same-text', text: 'Paris' });
     const { exitCode, findings } = await diagnose(nodes, { routes: [route('alpha/chat-model', { expect: { content: 'Paris' } })] });
@@ -189,7 +189,7 @@ describe('a declared stream', () => {
 });
 
 describe('a slow model', () => {
-  test('passes after more than the limit of other requests, with a remark that it blocks its node', async () => {
+  test('passes although it exceeds the time limit of other requests, with a remark that it blocks its node', async () => {
     const nodes = await twoNodes();
     for (const node of nodes) node.behave({ kind: 'slow', ms: 12_000 }, 'alpha');
     const { exitCode, titles, remarks } = await diagnose(nodes, { routes: [route('alpha/chat-model')] });
@@ -197,7 +197,7 @@ describe('a slow model', () => {
     expect(remarks).toContainEqual(expect.stringMatching(/^chats over alpha take \d+ s or more, and a node serves no other request/));
   });
 
-  test('does not pass its timeoutMs because a more patient chat waits behind it', async () => {
+  test('still fails at its timeoutMs if a chat with a longer limit is queued behind it', async () => {
     const nodes = await twoNodes();
     for (const node of nodes) node.behave({ kind: 'slow', ms: 6000 }, 'alpha');
     const routes = [route('alpha/chat-model', { timeoutMs: 2500 }), route('beta/chat-model', { id: 'other' })];

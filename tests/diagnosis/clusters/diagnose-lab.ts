@@ -9,14 +9,14 @@ import { observedBriefly } from '../../support/observed-briefly.js';
 
 export { scenarioSeed } from '../../support/scenario-seed.js';
 
-/** A run that got no processor says so and blames nobody: there is nothing in it to assert. */
+/** Returns true if the run was starved of CPU. Such a run reports that and names no suspect, so a test cannot use it. */
 export const wasTooBusy = ({ view }: RunChecksResult): boolean =>
   view.cells.some(({ verdict }) => verdict.code === 'observer-failed' && verdict.data['because'] === 'busy');
 
-/** After so many the last one counts, whatever it says. */
+/** After this many runs the last result is used, even if the machine was busy. */
 export const MAX_RUNS = 3;
 
-/** Runs checks, and once more where this machine was too busy to tell. The record has to give the results that the run had. */
+/** Runs checks, and repeats the run if this machine was too busy. It asserts that the record gives the same results as the run. */
 export async function runUntilNotBusy(options: RunChecksOptions): Promise<RunChecksResult> {
   let result = await runAndReplay(options);
   for (let runs = 1; runs < MAX_RUNS && wasTooBusy(result); runs += 1) result = await runAndReplay(options);
@@ -24,9 +24,9 @@ export async function runUntilNotBusy(options: RunChecksOptions): Promise<RunChe
 }
 
 /**
- * Runs every check against a lab as a person would: by its cluster file and environment, nothing else.
+ * Runs every check against a lab as a user would, with only its cluster file and environment.
  *
- * @param record where to keep the run record; left out: nowhere
+ * @param record the path of the run record; by default none is written
  */
 export async function runOnLab(lab: Pick<Lab, 'clusterFile' | 'env'>, record?: string): Promise<RunChecksResult> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
@@ -39,10 +39,10 @@ export async function runOnLab(lab: Pick<Lab, 'clusterFile' | 'env'>, record?: s
   }
 }
 
-/** The document of such a run. */
+/** Runs every check against a lab and returns the JSON document. */
 export const diagnoseLab = async (lab: Pick<Lab, 'clusterFile' | 'env'>, record?: string): Promise<Document> =>
   (await runOnLab(lab, record)).document;
 
-/** The same, where no node comes and goes: ten seconds less. */
+/** Like `diagnoseLab`, but 10 seconds faster, because it does not watch for nodes that go down and come back. */
 export const diagnoseBriefly = ({ clusterFile, env }: Pick<Lab, 'clusterFile' | 'env'>): Promise<Document> =>
   diagnoseLab({ clusterFile: observedBriefly(clusterFile), env });

@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { withFault } from '../../support/with-fault.js';
 
-/** The playbook's own four inputs, and nothing more: addresses, one user, that user's token, three routes. */
+/** Returns a cluster file with only the playbook's four inputs: addresses, one user, that user's token and three routes. */
 const clusterFile = (lab: Lab, user: string, more = ''): string => `
 nodes:
 ${lab.nodes.map(({ spec, url }) => `  - { id: ${spec.id}, url: ${url} }`).join('\n')}
@@ -54,14 +54,14 @@ describe('a cluster file of nodes, one user and three routes', () => {
     );
     const paths = requests.map(({ question: request }) => (request.kind === 'http' ? request.path : ''));
     expect(new Set(paths)).toEqual(new Set(['/api/u/admin/chat/completions']));
-    // One request for each route on each node is all it takes.
+    // One request for each route on each node is enough.
     expect(paths).toHaveLength(9);
     expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
     expect(report).toMatch(/^ {2}mysql: +adds \d checks: .*\n[\s\S]*^next {2}add to the cluster file: mysql: /m);
     expect(document.findings).toEqual([]);
   });
 
-  it.each(['node-down:aisbf-1', 'node-errors:aisbf-1'])('%s: names that node, and nobody else', async (name) => {
+  it.each(['node-down:aisbf-1', 'node-errors:aisbf-1'])('%s: names only that node', async (name) => {
     await withFault(lab, name, async () => {
       const { document } = await diagnose();
       expect(document.findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-1' }]]);
@@ -70,7 +70,7 @@ describe('a cluster file of nodes, one user and three routes', () => {
     });
   });
 
-  it('a provider that fails stops its route everywhere: nobody is asked again, and no node is named', async () => {
+  it('a failing provider stops its route on all nodes after one request, and no node is suspected', async () => {
     await withFault(lab, 'provider-down', async () => {
       const { document, matrix, requests } = await diagnose();
       const failed = matrix.filter(({ verdict }) => verdict.status === 'fail');
@@ -87,20 +87,20 @@ describe('a cluster file of nodes, one user and three routes', () => {
         );
         expect(sent).toHaveLength(1);
       }
-      // Nothing of the file names a provider: the node's own response does.
+      // The provider's name comes from the node's response, because the file names no provider.
       expect(document.findings.map(({ id, culprits }) => [id, culprits])).toEqual([
         ['provider-down', [{ factor: 'provider', level: 'alpha' }]],
       ]);
     });
   });
 
-  it('says that a plain user lacks the role admin, and calls no route missing', async () => {
+  it('reports that a plain user lacks the role admin, and reports no route as missing', async () => {
     const { document, matrix } = await diagnose('alice');
     expect(new Set(matrix.map(({ verdict }) => `${verdict.status} ${verdict.code}`))).toEqual(new Set(['fail role-missing']));
     expect(document).toMatchObject({ exitCode: 1, findings: [{ id: 'route-needs-admin' }] });
   });
 
-  it('calls no route missing through the balancer either, where a plain user may not use it', async () => {
+  it('reports the missing role through the balancer too, and no route as missing', async () => {
     const { document, matrix } = await diagnose('alice', `entry: { url: "${lab.balancer.url}" }`);
     const through = matrix.filter(({ cell }) => cell.node === undefined);
     expect(through.map(({ verdict }) => `${verdict.status} ${verdict.code}`)).toEqual(ROUTES.map(() => 'fail role-missing'));

@@ -120,7 +120,7 @@ test('a run cleans up after its terminal was closed, and keeps its own exit code
   expect(await countRotations()).toBe(0);
 });
 
-test('a run cleans up although nobody reads its output any more', async () => {
+test('a run cleans up after its stdout and stderr were closed', async () => {
   const { child, signalGroup } = await startUntilSaved(DIAGNOSE);
   child.stdout.destroy();
   child.stderr.destroy();
@@ -157,8 +157,8 @@ test.each([
 
 test.each([
   ['is rejected', 503],
-  ['is confirmed and not done', 200],
-])('a removal that %s is reported with its statement, also beside --json', async (_, status) => {
+  ['is confirmed but has no effect', 200],
+])('a removal that %s is reported with its statement, also with --json', async (_, status) => {
   deleteStatus = status;
   const { child } = await startUntilSaved([...DIAGNOSE, '--json']);
   saves.emit('release');

@@ -5,7 +5,7 @@ import { diagnoseBriefly } from './diagnose-lab.js';
 
 const USER = "(SELECT id FROM users WHERE username = 'probe')";
 
-/** A token row and a rotation of the harness's user, as a run that was killed leaves them, so many minutes old. */
+/** Inserts a token row and a rotation of the dedicated test user, as a killed run would have left them `minutes` ago. */
 async function leave(lab: Lab, name: string, minutes: number): Promise<void> {
   const { schema } = lab.spec.environments.production;
   const made = `NOW() - INTERVAL ${minutes} MINUTE`;
@@ -24,7 +24,7 @@ async function left(lab: Lab): Promise<readonly string[]> {
   return rows.map(({ name }) => String(name)).toSorted();
 }
 
-it('what a killed run left is gone after the next one, what a run beside it holds is not, and nothing is added', async () => {
+it('a run removes the rows of a killed run, keeps those of a concurrent run, and leaves none itself', async () => {
   await using lab = await startLab({ nodes: 2, engine: 'native' });
   await leave(lab, 'dead', 60);
   await leave(lab, 'beside', 1);

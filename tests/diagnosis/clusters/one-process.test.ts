@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: cluster files write variables so
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: this is the variable syntax of cluster files
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startWire } from '../../../packages/lab/src/net/wire.js';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => lab.stop());
 
-/** Nodes by their addresses, and a token: all that a stranger may have. */
+/** Returns a minimal cluster file with only the nodes' addresses and one token. */
 const fileOf = (urls: readonly string[], identity: string, more = ''): string => `${more}
 nodes:
 ${urls.map((url, index) => `  - { id: n${index + 1}, url: "${url}" }`).join('\n')}
@@ -26,14 +26,14 @@ it.each([
   ['a user token', 'read only', USER, ''],
   ['a global token', 'read only', GLOBAL, ''],
   ['a global token', 'with failed logins', GLOBAL, 'allow: [mutates]'],
-])('one node by address, by name and through a proxy is found with %s (%s); the other node is none of them', async (...given) => {
+])('detects one node declared by address, by name and through a proxy with %s (%s), and excludes the other node', async (...given) => {
   const [, , identity, allow] = given;
   const [one = '', two = ''] = lab.nodes.map(({ url }) => url);
   const proxy = await startWire({ name: 'forward', to: { host: '127.0.0.1', port: portOf(one) } });
   try {
     const urls = [one, `http://localhost:${portOf(one)}`, `http://127.0.0.1:${proxy.port}`, two];
     const document = await diagnoseLab({ clusterFile: fileOf(urls, identity, allow), env: lab.env });
-    // Read only, one pair of separate processes in 120 may look the same: a warning, and no run is red for it.
+    // With read-only probes, 1 in 120 pairs of separate processes looks the same, so the finding is only a warning.
     const [severity, exitCode] = allow === '' ? ['warning', 0] : ['error', 1];
     expect(
       document.findings
@@ -46,7 +46,7 @@ it.each([
   }
 });
 
-it('two nodes at their own addresses are two', async () => {
+it('two distinct nodes pass as separate processes', async () => {
   const document = await diagnoseLab({
     clusterFile: fileOf(
       lab.nodes.map(({ url }) => url),

@@ -14,7 +14,7 @@ import { observedBriefly } from '../../support/observed-briefly.js';
 
 const ODD_NODE = 'aisbf-3';
 
-/** These nodes have a password in the endpoint of every provider. */
+/** Returns a fault that adds a password to the endpoint of every provider on these nodes. */
 const withPassword = (password: string, nodes: readonly string[]) =>
   defineFault({
     id: password,

@@ -9,7 +9,7 @@ const HELD_BACK_MS = 900;
 
 /** Repeats the chats of users' own providers as soon as the response is in the response cache, and only then responds. */
 const repeatsCached: Hop = (request, response, sendOn) => {
-  // These alone: a stream that is held back is a fault of its own.
+  // Other requests pass through, because a delayed stream would be a separate fault.
   if (request.method !== 'POST' || request.url?.startsWith('/api/u/') !== true) return false;
   const respond = async (): Promise<void> => {
     const whole = await wholeOf(request);
@@ -23,7 +23,7 @@ const repeatsCached: Hop = (request, response, sendOn) => {
   return true;
 };
 
-it('repeated chats that the response cache responds to are named as not covered', async () => {
+it('reports repeated chats as not covered if the response cache serves the repeats', async () => {
   await using lab = await startLab({ nodes: 3, engine: 'native' });
   lab.balancer.interpose(repeatsCached);
   const { findings, coverage, exitCode } = await diagnoseBriefly(lab);

@@ -4,12 +4,12 @@ import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { diagnoseBriefly, runOnLab } from './diagnose-lab.js';
 
-/** From now on no global provider of the lab repeats a word. */
+/** Makes every global provider of the lab return a fixed text instead of echoing a word of the prompt. */
 async function silence(lab: Lab): Promise<void> {
   for (const { id } of lab.spec.providers) await lab.upstreams.behave(id, { kind: 'same-text' });
 }
 
-it('a healthy cluster whose models repeat no word ends with 0, and each model was tried once on each node', async () => {
+it('a healthy cluster whose models do not echo exits 0, and each model is tried once on each node', async () => {
   await using lab = await startLab({ nodes: 3, engine: 'native' });
   await silence(lab);
   const { document: silent, view } = await runOnLab({ clusterFile: observedBriefly(lab.clusterFile), env: lab.env });
@@ -23,11 +23,11 @@ it('a healthy cluster whose models repeat no word ends with 0, and each model wa
   );
   const timesOf = (provider: string) => view.ctx.cluster.nodes.map(({ id }) => tries.filter((one) => one === `${id} ${provider}`).length);
   for (const provider of ['alpha', 'beta']) expect(timesOf(provider)).toEqual([1, 1, 1]);
-  // The control: a user's own provider still repeats words.
+  // As a control, a user's own provider still echoes.
   expect(timesOf('user/alice/alice-home')).toEqual([3, 3, 3]);
 });
 
-it('responses that go to the wrong client are found there by the provider that they name', async () => {
+it('without an echo, responses to the wrong client are detected by the provider that they name', async () => {
   await using lab = await startLab({ nodes: 3, engine: 'native', faults: ['node-mixes-answers:aisbf-2'] });
   await silence(lab);
   const { findings } = await diagnoseBriefly(lab);

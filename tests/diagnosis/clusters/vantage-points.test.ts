@@ -14,7 +14,7 @@ import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
 let lab: Lab;
-/** How the second vantage point reaches aisbf-2. */
+/** The link from the second vantage point to aisbf-2. */
 let link: StartedWire;
 let folder: string;
 beforeAll(async () => {
@@ -28,7 +28,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** The same run from both places, merged. */
+/** Runs the checks from both vantage points and merges the records. */
 async function seenFromBoth(): Promise<Document> {
   const records = [];
   for (const [vantage, text] of [
@@ -37,7 +37,7 @@ async function seenFromBoth(): Promise<Document> {
   ] as const) {
     const [cluster, record] = [join(folder, `${vantage}.yaml`), join(folder, `${vantage}.ndjson`)];
     await writeFile(cluster, observedBriefly(text));
-    // One seed for both: neither may meet the prompts or rows of the other.
+    // Both runs use one seed, and must still not see each other's prompts or rows.
     await runAndReplay({ cluster, env: lab.env, vantage, seed: 'same', record });
     records.push(await readRecord(record));
   }
@@ -47,11 +47,11 @@ async function seenFromBoth(): Promise<Document> {
 const namesIn = ({ findings }: Document): readonly unknown[] =>
   findings.map(({ id, culprits }) => [id, ...culprits.map(({ level }) => level)]);
 
-it('nothing is found in a healthy cluster', async () => {
+it('finds nothing in a healthy cluster', async () => {
   expect(await seenFromBoth()).toMatchObject({ findings: [], exitCode: 0 });
 });
 
-it('a node that only one vantage point cannot reach: the link is named', async () => {
+it('names the link if only one vantage point cannot reach a node', async () => {
   await link.refuse();
   const document = await seenFromBoth();
   await link.revert();
@@ -62,10 +62,10 @@ it('a node that only one vantage point cannot reach: the link is named', async (
   });
 });
 
-it('a node that is down for both: the node is named', async () => {
+it('names the node if it is down for both vantage points', async () => {
   const node = lab.node('aisbf-2');
   await node.kill();
-  // Nobody listens: the wires must not accept on behalf of a node that is not there.
+  // The lab's TCP proxies must not accept connections on behalf of the killed node.
   await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
   expect(namesIn(await seenFromBoth())).toEqual([['node-unreachable', 'aisbf-2']]);
 });

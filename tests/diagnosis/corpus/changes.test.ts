@@ -35,7 +35,7 @@ const at = (nth: number, state: ClusterState): ClusterState => ({
 });
 const lines = (before: ClusterState, after: ClusterState) => changesBetween(at(1, before), at(2, after)).map(({ text }) => text);
 
-/** Runs of two standing labs whose only fault changes nothing that can be read. The first ends with 0. */
+/** These records come from two labs whose only fault changes no readable state. The first run exits 0. */
 const [GREEN, PLAIN] = ['balancer-buffers-streams', 'node-keeps-tokens@aisbf-2'];
 const [OLDER, DOWN] = ['node-other-version@aisbf-3', 'node-down@aisbf-2'];
 
@@ -54,7 +54,7 @@ test.each([
   expect(found.length).toBeLessThanOrEqual(3);
 });
 
-test('a slow MySQL is no change of the providers', () => {
+test('a slow MySQL is not reported as a change of the providers', () => {
   const found = lines(stored(PLAIN), stored('mysql-slow')).filter((one) => one.includes('responds in'));
   expect(found).toEqual([expect.stringMatching(/^MySQL responds in/)]);
 });
@@ -65,12 +65,12 @@ test('a node that is slow on new connections only is named', () => {
   expect(lines(stored(PLAIN), stateIn(slowed))).toEqual([expect.stringContaining('xilokimu responds in 2600 ms on a new connection')]);
 });
 
-test('counters, order and times are no change, nor is what a run could not see', () => {
+test('ignores counters, order, times and anything that a run could not observe', () => {
   expect(lines(stored(PLAIN), stored('node-buffers-streams@aisbf-2'))).toEqual([]);
   expect(lines(stored(PLAIN), stored(DOWN))).toEqual(['guwebalo no longer responds']);
 });
 
-test('a restart between two runs is named, and two workers within one run are none', () => {
+test('reports a restart between two runs, but not two workers within one run', () => {
   const orders = ['PATCH, GET, DELETE, POST, PUT', 'GET, PATCH, PUT, POST, DELETE'] as const;
   expect(lines(stored(PLAIN), stateIn(textOf(PLAIN).replaceAll(...orders)))).toEqual([
     'xilokimu restarted, or another process has its address',
@@ -90,7 +90,7 @@ test('runs in between narrow the period', () => {
   expect(changesBetween(at(1, stored(PLAIN)), at(4, stored(OLDER)), between)).toMatchObject([{ since: hour(2), seen: hour(3) }]);
 });
 
-test('a node that returns is compared with what it was before it went', () => {
+test('compares a recovered node with its state before the outage', () => {
   const known = updatedState(at(1, stored(PLAIN)), at(2, stored('nothing-answers')));
   expect(changesBetween(known, at(3, stored(OLDER)))).toMatchObject([
     { text: 'every node responds again', since: hour(2) },
@@ -98,7 +98,7 @@ test('a node that returns is compared with what it was before it went', () => {
   ]);
 });
 
-test('the command and a finding go back to the last green run, past failed runs and other files', async () => {
+test('changes and findings compare with the last passing run, skipping failed runs and other files', async () => {
   await using place = await aWorkspace();
   expect(await place.run('changes')).toMatchObject({ exitCode: 64, stdout: '', stderr: expect.stringContaining('Failed to find a run') });
   await mkdir(join(place.folder, 'reports'), { recursive: true });

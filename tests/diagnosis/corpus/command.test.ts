@@ -22,7 +22,7 @@ describe('npm run corpus', () => {
   });
   afterAll(() => rm(folder, { recursive: true }));
 
-  it('adds records only with what is true of them', async () => {
+  it('adds a record only together with its expected result', async () => {
     const add = [...small, '--add', join(folder, 'new'), '--pack', 'released'];
     const refused = await corpus(...add);
     expect(refused.stderr).toContain('Please put n3-on-another-database.expected.json beside it.');
@@ -36,7 +36,7 @@ describe('npm run corpus', () => {
     );
   });
 
-  it('prints what differs, ends with 1, and accepts it', async () => {
+  it('prints a difference and exits 1, and --accept stores it', async () => {
     const right = await readFile(page(), 'utf8');
     await writeFile(page(), right.replace('node n3, error', 'node n2, error'));
     const different = await corpus(...small, 'another-database');
@@ -52,9 +52,9 @@ describe('npm run corpus', () => {
     expect(await readFile(page(), 'utf8')).toBe(right);
   });
 
-  it('accepts what became worse only if that is asked for', async () => {
+  it('accepts a worse result only with --accept-worse', async () => {
     const right = await readFile(page(), 'utf8');
-    // With other truth the same finding accuses somebody innocent.
+    // With this expected result, the same finding is a false positive.
     const other = right.replace('node-on-other-database, node n3', 'node-on-other-database, node n1');
     await writeFile(page(), other);
     const refused = await corpus(...small, '--accept');

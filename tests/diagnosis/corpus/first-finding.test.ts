@@ -10,7 +10,7 @@ const packs = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'));
 const all = chooseRecords(packs, { patterns: [], fifth: false });
 const named = (name: string) => firstWordOf(all.find((one) => one.name === name) ?? expect.fail(`the corpus has no ${name}`));
 
-test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only'])('%s is said in the first fifth of its run', (name) => {
+test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only'])('%s is reported in the first fifth of its run', (name) => {
   const { firstMs, endMs, takenBack } = named(name);
   expect(firstMs).toBeLessThan(endMs / 5);
   expect(takenBack).toEqual([]);
@@ -34,20 +34,20 @@ test.each([
   's21-node-freezes-at-first-look-up',
   'redis-read-only',
   's16-firewall-refuses-declared-prompt',
-])('%s looks like another cause at first, which is not said', (name) => expect(named(name).takenBack).toEqual([]));
+])('%s looks like another cause at first, but no early finding is retracted', (name) => expect(named(name).takenBack).toEqual([]));
 
-test.each(['redis-hangs', 'node-hangs@aisbf-2'])('%s is said early: it responded to nothing', (name) => {
+test.each(['redis-hangs', 'node-hangs@aisbf-2'])('%s is reported early, because the component never responded', (name) => {
   expect(named(name)).toMatchObject({ early: [expect.stringContaining('unreachable')], takenBack: [] });
 });
 
-test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is said in the first half of its run: it lasts', (name) => {
+test.each(['nothing-answers', 'firewall-rejects-everyone'])('%s is reported in the first half of its run, because it persists', (name) => {
   const { firstMs, endMs, takenBack } = named(name);
   expect(firstMs).toBeLessThan(endMs / 2);
   expect(takenBack).toEqual([]);
 });
 
 test.each(['node-responds-late@aisbf-3', 'node-slow@aisbf-1', 'node-slow-to-connect@aisbf-1', 'balancer-slow', 'mysql-slow'])(
-  '%s is said in the first third of its run: every read is slow',
+  '%s is reported in the first third of its run, because every read is slow',
   (name) => {
     const { firstMs, endMs, early, takenBack } = named(name);
     expect(firstMs).toBeLessThan(endMs / 3);
@@ -55,7 +55,7 @@ test.each(['node-responds-late@aisbf-3', 'node-slow@aisbf-1', 'node-slow-to-conn
   },
 );
 
-test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])('%s is said before the observation ends', (name) => {
+test.each(['node-flaps@aisbf-3', 'node-memory-cache@aisbf-2', 'redis-emptied'])('%s is reported before the observation ends', (name) => {
   const { firstMs, endMs, takenBack } = named(name);
   expect(firstMs).toBeLessThan(endMs - 5000);
   expect(takenBack).toEqual([]);
@@ -66,6 +66,6 @@ const isLookalike = (name: string): boolean => packs.some((pack) => pack.name ==
 const [lookalikes, others] = partition(all, ({ name }) => isLookalike(name));
 const sample = [...drawn(others, 12, SEED), ...(isWhole() ? lookalikes : [])];
 
-describe(`every early finding is a final one (${sample.length} of ${all.length} records)`, () => {
+describe(`no early finding is retracted (${sample.length} of ${all.length} records)`, () => {
   test.each(sample)('$name', (record) => expect(firstWordOf(record).takenBack).toEqual([]));
 });

@@ -17,7 +17,7 @@ function stored(name: string) {
 
 test.each([
   ['node-on-sqlite@aisbf-2', /^curl .*\/api\/u\/\S+; # 403 here, 200 on \w+$/],
-  // Every token of the file works on a copy: the name of the server shows it.
+  // Every declared token also works on a copy of the database, so only the server's name shows the fault.
   ['node-on-other-database-server@aisbf-3', /^mysql -e "SELECT @@hostname, /],
   ['balancer-drops-authorization', /^curl .*Authorization.*; # 401 here, 200 on \w+$/],
   ['node-auth-off@aisbf-3', /^curl (?!.*Authorization).*; # 200 here, 401 on \w+$/],

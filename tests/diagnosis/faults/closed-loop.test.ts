@@ -23,7 +23,7 @@ describe(`a record is enough to reproduce a fault (${sampleText(cases.length, ca
         await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed } });
         await diagnoseLab(lab, record);
       }
-      // A process that knows the record and nothing else.
+      // The new process gets only the record.
       const words = ['reproduce', record, '--json', '--out', join(folder, 'repro')];
       const { stdout, stderr } = await execa(process.execPath, [tool, ...words], { cwd: folder, reject: false });
       expect(JSON.parse(stdout), stderr).toMatchObject({ best: { findsTheSame: true } });

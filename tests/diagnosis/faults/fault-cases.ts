@@ -3,17 +3,17 @@ import { allFaults, faultTargets } from '../../../packages/lab/src/faults/regist
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { drawn } from '../../support/sample.js';
 
-/** A fault at one of the places where it can stand. */
+/** A fault at one of its possible targets. */
 export interface FaultCase {
   readonly name: string;
   readonly fault: Fault;
-  /** Empty where the fault has no place. */
+  /** The target, or an empty string if the fault takes none. */
   readonly place: string;
 }
 
 export const isWaitedFor = ({ fault }: FaultCase): boolean => fault.waits;
 
-/** Every fault of the catalogue at every place of a three-node lab, in its order. */
+/** Every fault of the catalogue at every target of a three-node lab, in the order of the catalogue. */
 export const allCases: readonly FaultCase[] = allFaults.flatMap((fault) =>
   faultTargets(fault, labSpec({ nodes: 3 })).map(({ place: target }) => ({
     name: target === undefined ? fault.id : `${fault.id}:${target}`,
@@ -22,13 +22,13 @@ export const allCases: readonly FaultCase[] = allFaults.flatMap((fault) =>
   })),
 );
 
-/** Those that an ordinary run takes of the whole matrix, which the nightly run takes. */
-const SAMPLE = 6;
+/** An ordinary run draws this many cases. The nightly run takes all of them. */
+const SAMPLE_SIZE = 6;
 
-/** Every `of`-th of those drawn among what is not waited for, so that files which run side by side have the same share. */
+/** Draws a sample of the faults that need no waiting, and returns share `nth` of `of`, so that parallel files get equal shares. */
 export const share = (nth: number, of: number, seed: number): readonly FaultCase[] =>
   drawn(
     allCases.filter((one) => !isWaitedFor(one)),
-    SAMPLE,
+    SAMPLE_SIZE,
     seed,
   ).filter((_, index) => index % of === nth);

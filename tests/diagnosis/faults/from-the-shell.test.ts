@@ -9,15 +9,15 @@ import { scenarioSeed } from '../clusters/diagnose-lab.js';
 const tool = new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url).pathname;
 const spec = labSpec({ nodes: 3 });
 
-/** What is waited for is seen beside other labs, in a file of its own. */
+/** Faults that need waiting are tested in slow-faults.test.ts. */
 const candidates = allFaults.filter(({ waits }) => !waits);
 
-/** The files beside this one look for faults through the library; here it is the way from a command line to an exit code. */
+/** The other files in this folder use the library. This one tests the path from a command line to an exit code. */
 const SAMPLE = 1;
 const seed = scenarioSeed();
 const faults = drawn(candidates, SAMPLE, seed);
 
-/** As a person types it: one command, its standard output and its exit code. */
+/** Runs `diagnose` in a lab with one shell command, as a user would. */
 const diagnoseIn = (fault: readonly string[]) =>
   execa(
     process.execPath,
@@ -29,14 +29,14 @@ const diagnoseIn = (fault: readonly string[]) =>
   );
 
 describe(`aisbf-check lab --fault ID -- aisbf-check diagnose --json (${sampleText(faults.length, candidates.length, seed)})`, () => {
-  it('without a fault: exit 0 and no finding', async () => {
+  it('exits 0 with no finding without a fault', async () => {
     const { stdout, exitCode } = await diagnoseIn([]);
     expect(documentSchema.parse(JSON.parse(stdout))).toMatchObject({ verdict: 'pass', exitCode: 0, findings: [] });
     expect(exitCode).toBe(0);
   });
 
   for (const fault of faults) {
-    it(`${fault.id}: its exit code and the culprit alone`, async () => {
+    it(`${fault.id} gives its exit code and only the expected suspect`, async () => {
       const { stdout, exitCode } = await diagnoseIn(['--fault', fault.id]);
       const { findings } = documentSchema.parse(JSON.parse(stdout));
       const { culprits, layer, symptom, fix, exitCode: wanted } = fault.expect(spec, fault.defaultTarget(spec) ?? '');

@@ -9,7 +9,7 @@ const seed = scenarioSeed();
 const cases = drawn(shapes, SAMPLE, seed);
 
 describe(`a healthy lab (${sampleText(cases.length, shapes.length, seed)})`, () => {
-  it.each(cases)('of $nodes under $contract gives no finding', async (shape) => {
+  it.each(cases)('of $nodes nodes with the contract $contract gives no finding', async (shape) => {
     await using lab = await startLab({ ...shape, engine: 'native' });
     const document = await diagnoseLab(lab);
     expect(document.findings).toEqual([]);

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { eachComesAndGoes } from './inject-and-revert.js';
 
-// At every place, and prepared before the nodes start, they are seen in tests/diagnosis/clusters: there they are diagnosed as well.
+// tests/diagnosis/clusters also injects faults at other targets and before the nodes start, and diagnoses them.
 eachComesAndGoes('aisbf-0.99');
 
-it('several faults stand at once, in a disguised lab, each at its canonical place', async () => {
+it('injects several faults at once into a lab with random names, each at its canonical target', async () => {
   const faults = ['node-on-sqlite:aisbf-1', 'node-memory-cache:aisbf-1', 'node-down:aisbf-2', 'token-scope-mcp:bob'];
   await using lab = await startLab({ nodes: 3, engine: 'native', faults, disguise: { seed: 11 } });
   expect(lab.internals.startFaults.map(({ id, place: target }) => `${id}:${target}`)).toEqual(faults);

@@ -10,8 +10,8 @@ import { portless } from '../../lab/client.js';
 import { drawn, sampleText } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 
-/** The only mistakes that are made in the cluster file itself, and those that need more of a cluster: TLS, a declared limit. */
-const TOLD_BY_FILE = [
+/** Only these faults change the cluster file: they are mistakes in the file, or they need TLS or a declared limit. */
+const FAULTS_THAT_CHANGE_FILE = [
   'username-differs',
   'tokens-exchanged',
   'wrong-route-prefix',
@@ -20,15 +20,15 @@ const TOLD_BY_FILE = [
   'limit-counted-per-node',
 ];
 
-/** An ordinary run takes so many of the faults; the nightly run takes each. */
-const SAMPLE = 8;
+/** An ordinary run draws this many faults. The nightly run takes all of them. */
+const SAMPLE_SIZE = 8;
 
-/** Each fault at its usual place of one lab that stands: in force when it is brought about, not before, and not when healed. */
+/** Tests that each fault is active at its default target only between its injection and its revert. All faults share one lab. */
 export function eachComesAndGoes(contract: LabContract): void {
   const seed = scenarioSeed();
   const possible = allFaults.filter((fault) => fault.at === 'none' || fault.targets(labSpec({ nodes: 2, contract })).length > 0);
-  const cases = drawn(possible, SAMPLE, seed);
-  describe(`on a lab that stands, under ${contract} (${sampleText(cases.length, possible.length, seed)})`, () => {
+  const cases = drawn(possible, SAMPLE_SIZE, seed);
+  describe(`in a running lab with the contract ${contract} (${sampleText(cases.length, possible.length, seed)})`, () => {
     let lab: Lab;
     let healthy: string;
     beforeAll(async () => {
@@ -40,12 +40,12 @@ export function eachComesAndGoes(contract: LabContract): void {
     });
 
     it.each(cases.map((fault) => [fault.id, fault] as const))(
-      '%s comes, is proven, and goes; the cluster file tells nothing of it',
+      '%s is injected, proven and reverted, and changes the cluster file only if it must',
       async (id, fault) => {
         const targeted = fault.on(lab, findFault(id, lab.spec).place);
         expect(targeted.expected).toEqual(fault.expect(lab.spec, targeted.place ?? ''));
         const during = await withFaults([targeted], () => Promise.resolve(portless(lab.clusterFile)));
-        if (TOLD_BY_FILE.includes(id)) expect(during).not.toBe(healthy);
+        if (FAULTS_THAT_CHANGE_FILE.includes(id)) expect(during).not.toBe(healthy);
         else expect(during).toBe(healthy);
         expect(portless(lab.clusterFile)).toBe(healthy);
       },

@@ -12,12 +12,12 @@ const seed = scenarioSeed();
 const labs = new StandingLab(SMALL_LAB);
 afterAll(() => labs.drop());
 
-/** Of those in which neither chance nor the speed of this machine has a part: one over HTTP, one at a store. */
+/** The sample has one HTTP failure and one store failure. Neither depends on chance or on this machine's speed. */
 const sample = [/_(node|balancer)_(always|by-kind)_(all|writes)_error/, /mysql_always_all_error/].flatMap(
   (kind) => drawFailures(seed, 2000).find(({ name }) => kind.test(name)) ?? [],
 );
 
-it.each(sample)(`$name is in force, and found with its pattern (AISBF_CHECK_SEED=${seed})`, async (failure) => {
+it.each(sample)(`$name takes effect and is found with its pattern (AISBF_CHECK_SEED=${seed})`, async (failure) => {
   const { struck, document } = await tryFailure(labs, failure, join((await labs.get()).warden.dir, 'run.ndjson'));
   expect(struck).toBeGreaterThan(0);
   expect(judge(document.findings, document.exitCode, expectationOf(failure))).toMatchObject({ isPatternRight: true, innocent: [] });

@@ -10,7 +10,7 @@ import { nightly } from '../../../packages/nightly/src/commands/nightly-run.js';
 import { type Receivers, startReceivers } from '../../integrations/nightly/receivers.js';
 import { isWhole } from '../../support/sample.js';
 
-/** Fourteen nights at three in the morning: which faults stand in each. */
+/** The active faults in each of 14 nightly runs. */
 const ALL_NIGHTS: readonly (readonly string[])[] = [
   ['node-other-version:aisbf-1'],
   ['node-other-version:aisbf-1'],
@@ -28,7 +28,7 @@ const ALL_NIGHTS: readonly (readonly string[])[] = [
   [],
 ];
 const home = process.cwd();
-/** A folder that takes the reports and records, for whoever wants to look at them: `npm run update -- picture` does. */
+/** If set, the reports and records are copied to this folder. `npm run update -- picture` uses that. */
 const kept = process.env['AISBF_CHECK_KEEP_NIGHTS'];
 /** An ordinary run takes the first half. */
 const NIGHTS = isWhole() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
@@ -43,7 +43,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check-nights-'));
   lab = await startLab({ nodes: 3, engine: 'native' });
   receivers = await startReceivers();
-  // As a command line has it: paths are relative to where it runs.
+  // As on the command line, paths are relative to the working directory.
   process.chdir(folder);
 });
 afterAll(async () => {
@@ -56,7 +56,7 @@ afterAll(async () => {
 
 const notify = () => `notify:\n  slack: "\${SLACK}"\n  github: { repository: ops/cluster, token: "\${GITHUB}", api: ${receivers.url} }\n`;
 
-/** A command in the folder, at that time: its exit code and what it printed. */
+/** Runs a command in the folder at the given time, and returns its exit code and output. */
 async function at(date: Date, run: (io: Parameters<typeof nightly>[1]) => Promise<void>) {
   const [stdout, stderr]: [string[], string[]] = [[], []];
   let ended = 0;
@@ -75,7 +75,7 @@ async function at(date: Date, run: (io: Parameters<typeof nightly>[1]) => Promis
 
 const threeOClock = (night: number): Date => new Date(`${dateOf(night)}T03:00:00Z`);
 
-/** `New aisbf-2`: what each message says, and of which node. */
+/** Returns the kind and the node of each Slack message, such as `New aisbf-2`. */
 const messages = (): readonly string[] =>
   receivers.received
     .filter(({ path }) => path === '/slack')
@@ -99,7 +99,7 @@ it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause 
       standing.set(name, targeted);
     }
     const before = messages().length;
-    // Who repairs the last fault removes its waiver.
+    // The waiver is removed when the last fault is repaired.
     const waiver = faults.length === 0 ? '' : WAIVER;
     const file = join(folder, 'aisbf-check.yaml');
     await writeFile(file, `${lab.clusterFile.replace(/^allow: .*$/m, 'allow: []')}${notify()}${waiver}`);
@@ -122,12 +122,12 @@ it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause 
   }).filter(([night]) => Number(night) <= NIGHTS.length);
   expect(told).toEqual(Object.fromEntries(expected));
   expect(exitCodes).toEqual([0, 0, 1, 1, 1, 0, 1, 0, 1, 1, 1, 1, 0, 0].slice(0, NIGHTS.length));
-  // That of aisbf-2, which was repaired on the sixth night.
+  // The first issue is about aisbf-2, which was repaired on the sixth night.
   expect(receivers.issues[0]).toMatchObject({ title: expect.stringContaining('aisbf-2'), state: 'closed' });
 
   const page = await readFile(join(folder, 'reports', 'report.html'), 'utf8');
   expect(page).toContain(`Last 30 days: ${NIGHTS.length} runs`);
-  // Each finding has its change in its row, and in its message.
+  // The row and the message of each finding show the related change.
   expect(page).toMatch(/<td><div>2026-12-03: aisbf-2 no longer has rotation support-private-rotation</);
   expect(page).toMatch(/<td><div>2026-12-\d\d: aisbf-3 no longer responds</);
   expect(receivers.received.find(({ path }) => path === '/slack')?.body).toContain('aisbf-2 no longer has rotation');

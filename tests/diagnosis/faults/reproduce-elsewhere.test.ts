@@ -19,19 +19,19 @@ const compose = z.object({
   }),
 });
 
-/** What the container of compose.yaml runs, run here: it stands when it names its cluster file. */
+/** Runs the container's command from compose.yaml on this machine. The lab is ready when it names its cluster file. */
 async function expectContainerCommand(folder: string): Promise<void> {
   const { services } = compose.parse(parse(await readFile(join(folder, 'compose.yaml'), 'utf8')));
   const { command, volumes } = services.lab;
   const [shell, ...args] = command;
   const project = join(folder, volumes[0].replace(/:\/project:ro$/, ''));
   const started = execa(shell, args, { cwd: project, reject: false, forceKillAfterDelay: false });
-  // No `break`: execa ends an iteration that is left only when the process has ended.
+  // The loop has no `break`, because execa would then wait for the process to end.
   for await (const line of started.iterable({ from: 'stderr' })) if (line.includes('cluster file')) started.kill('SIGTERM');
   expect((await started).stderr).toContain('cluster file');
 }
 
-/** From the record of a cluster with a fault to a test of it, and to the proof that it is fixed, as somebody else has the packages. */
+/** These tests use the installed packages to turn the record of a fault into a test, and to prove that the fault is fixed. */
 describe('a recorded failure', () => {
   let project: Project | undefined;
   let lab: Lab | undefined;
@@ -55,13 +55,13 @@ describe('a recorded failure', () => {
     await project?.[Symbol.asyncDispose]();
   });
 
-  it('replay: exit 0 once it is fixed', async () => {
+  it('replay exits 0 once it is fixed', async () => {
     const { exitCode, stdout } = await run('replay', RECORD, ...PERMISSIONS);
     expect({ exitCode, stdout }).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^FIXED /) });
     expect(stdout).not.toMatch(/^(STILL|DIFFERENT|CANNOT)/m);
   });
 
-  it('export, then reproduce: the same fault from what a ticket holds, and a test that is green as long as it is there', async () => {
+  it('reproduce finds the same fault in an exported record, and writes a test that passes while the fault exists', async () => {
     const exported = await run('export', RECORD, '--out', 'ticket.ndjson');
     expect(exported).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^ticket\.ndjson\n?$/) });
     const { exitCode, stdout, stderr } = await run('reproduce', 'ticket.ndjson', '--out', 'repro');

@@ -10,7 +10,7 @@ const score = (...words: readonly string[]) =>
   execa(process.execPath, [tool, 'score', ...words], { reject: false, env: { NO_COLOR: '1' } });
 
 describe('aisbf-check score', () => {
-  it('scores a fault at its place and a healthy lab, as JSON, and the record again without the rules that know the fault', async () => {
+  it('scores a fault and a healthy lab as JSON, and scores the record again without the rules for that fault', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'score-'));
     const { stdout, stderr, exitCode } = await score(
       '--fault',
@@ -36,20 +36,20 @@ describe('aisbf-check score', () => {
     expect(exitCode).toBe(0);
     const unforeseen = await score('--without-signature', folder);
     await rm(folder, { recursive: true });
-    // For the log of CI.
+    // The table goes into the CI log.
     process.stdout.write(`${unforeseen.stdout}\n`);
     expect(unforeseen.stdout).toMatch(/rules that may name its finding \| 1 of 1 .*\n\| all rules \| 1 of 1 /);
     expect(unforeseen.exitCode).toBe(0);
   });
 
-  it('prints a table, and ends with 1 where a fault could not be brought about', async () => {
+  it('prints a table, and exits 1 if a fault could not be injected', async () => {
     const { stdout, stderr, exitCode } = await score('--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--jobs', '1');
     expect(stdout).toMatch(/token-scope-mcp .* bob/);
     expect(stdout).toContain('faults: 0 of 1 right');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });
   });
 
-  it('a fault that is not there ends with 64, stdout empty', async () => {
+  it('exits 64 with empty stdout for an unknown fault', async () => {
     expect(await score('--fault', 'node-dwn')).toMatchObject({
       exitCode: 64,
       stdout: '',

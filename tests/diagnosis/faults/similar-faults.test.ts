@@ -9,12 +9,12 @@ import { drawn, sampleText } from '../../support/sample.js';
 import { diagnoseLab, scenarioSeed } from '../clusters/diagnose-lab.js';
 
 /**
- * What is something else a second time. Of one row of MySQL there is one history: the second takes back what the first left. And where two
- * providers are down, a rotation over just those is not covered any more. And what two users exchanged, a second exchange passes on or gives back.
+ * These faults change their meaning if they are injected twice. A second stale configuration undoes the first one's change to the MySQL
+ * row. With two providers down, a rotation over only those is no longer covered. A second exchange of tokens passes on or undoes the first.
  */
 const ONCE_ONLY: readonly string[] = ['node-stale-user-config', 'provider-down-covered', 'tokens-exchanged'];
 
-/** Two of them leave three that are well. */
+/** With 2 faulty nodes, 3 healthy ones remain. */
 const NODES = 5;
 const spec = labSpec({ nodes: NODES });
 const seed = scenarioSeed();
@@ -24,7 +24,7 @@ const oneOf = <T>(from: readonly T[]): T | undefined => from[Math.floor(random()
 
 const isAutoselect = (route: string | undefined): boolean => route === 'chat-default' || route === 'coding-default';
 
-/** Two places of a fault; where a place is a node and a provider, two nodes and the same provider. */
+/** Draws two targets of a fault. If a target is a node and a provider, both targets have the same provider. */
 function twoTargets(fault: Fault): readonly string[] {
   const all = fault.targets(spec);
   const first = oneOf(all);
@@ -49,7 +49,7 @@ interface Blame {
   readonly culprits: readonly { readonly factor: string; readonly level: string }[];
 }
 
-/** Who is blamed for what. The same of two components is one finding that names both, or one for each. */
+/** Lists each suspect with its diagnosis, so that one finding with two suspects equals two findings with one each. */
 function blamesOf(found: readonly Blame[]): readonly string[] {
   const blames = found.flatMap(({ symptom, layer, fix, culprits }) =>
     culprits.map(({ factor, level }) => [symptom, layer, fix, `${factor} ${level}`].join(', ')),
@@ -57,8 +57,8 @@ function blamesOf(found: readonly Blame[]): readonly string[] {
   return [...new Set(blames)].toSorted();
 }
 
-describe(`the same fault at two places (${sampleText(cases.length, possible.length, seed)})`, () => {
-  it.each(cases)('%s is found at both, and nobody else is blamed', async (_id, faults) => {
+describe(`the same fault at two targets (${sampleText(cases.length, possible.length, seed)})`, () => {
+  it.each(cases)('%s is found at both, with no false positive', async (_id, faults) => {
     await using lab = await startLab({ nodes: NODES, engine: 'native', faults, disguise: { seed } });
     const { findings, exitCode } = await diagnoseLab(lab, await keptRecord(faults, lab.internals.expected));
     expect(blamesOf(findings)).toEqual(blamesOf(lab.internals.expected));
@@ -68,7 +68,7 @@ describe(`the same fault at two places (${sampleText(cases.length, possible.leng
 });
 
 describe('the same fault on every node', () => {
-  // Without a proof: that of a node's fault may need a healthy node beside it.
+  // The faults are not proven, because the proof of a node's fault may need a healthy node for comparison.
   const onEveryNode = async (id: string) => {
     const lab = await startLab({ nodes: 3, engine: 'native', disguise: { seed } });
     const fault = allFaults.find((one) => one.id === id);
@@ -80,7 +80,7 @@ describe('the same fault on every node', () => {
     ['node-rate-limits', 'every-node-rate-limits', 'setting client_rate_limiting', 'harness'],
     ['node-flaps', 'every-node-drops-connections', 'everything *', 'infrastructure'],
     ['node-errors', 'every-chat-fails', 'everything *', 'infrastructure'],
-  ])('%s is no single node, but %s', async (fault, id, suspect, fix) => {
+  ])('%s is not attributed to a single node, but reported as %s', async (fault, id, suspect, fix) => {
     await using lab = await onEveryNode(fault);
     const { findings } = await diagnoseLab(lab);
     expect(

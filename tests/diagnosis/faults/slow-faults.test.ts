@@ -5,18 +5,18 @@ import { expectFound } from '../../support/with-fault.js';
 import { scenarioSeed } from '../clusters/diagnose-lab.js';
 import { allCases, isWaitedFor } from './fault-cases.js';
 
-/** Those that take longest take three minutes here; a machine half as fast must not fail for it. */
+/** The slowest faults take 3 minutes, and must not time out on a machine that is half as fast. */
 const TIMEOUT_MS = 600_000;
 const seed = scenarioSeed();
 const SAMPLE = 1;
 const possible = allCases.filter(isWaitedFor);
 const cases = drawn(possible, SAMPLE, seed);
 
-/** Side by side, each in a lab of its own: they cost time, not work. */
-describe.concurrent(`faults that are waited for (${sampleText(cases.length, possible.length, seed)})`, () => {
+/** The tests run concurrently, each in its own lab, because they mostly wait. */
+describe.concurrent(`faults that need waiting (${sampleText(cases.length, possible.length, seed)})`, () => {
   for (const [index, { name }] of cases.entries()) {
     it(
-      `${name} is found, and nobody else is blamed`,
+      `${name} is found, with no false positive`,
       async () => {
         await using lab = await startLab({ nodes: 3, engine: 'native', faults: [name], disguise: { seed: seed + index } });
         const [expected] = lab.internals.expected;

@@ -14,9 +14,9 @@ import { scenarioSeed } from '../../support/scenario-seed.js';
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 const seed = scenarioSeed();
 
-/** Those whose result does not depend on this machine's speed, and whose programs it has. */
+/** The variations that do not depend on this machine's speed, and whose programs are installed. */
 const steady = allVariations.filter(({ unsteady, needs = [] }) => !unsteady && needs.every(findProgram));
-// One each in a nightly run too: a job of its own takes all of them.
+// A nightly run also takes only one of each, because a separate job runs them all.
 const withProgram = drawn(
   steady.filter(({ needs }) => needs !== undefined),
   1,

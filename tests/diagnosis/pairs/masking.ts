@@ -1,7 +1,7 @@
 import { isAmong } from '../../../packages/lab/src/faults/define-fault.js';
 import type { FaultCase } from '../faults/fault-cases.js';
 
-/** What of a cluster a fault takes away, so that nothing more can be seen there. */
+/** A rule for faults that disable a part of a cluster, so that other faults in that part cannot be observed. */
 interface Mask {
   readonly by: readonly string[];
   readonly why: string;
@@ -21,19 +21,19 @@ const providerOf = ({ fault, place: target }: FaultCase): string | undefined => 
 const sameNode = (a: FaultCase, b: FaultCase): boolean => nodeOf(a) !== undefined && nodeOf(a) === nodeOf(b);
 const sameProvider = (a: FaultCase, b: FaultCase): boolean => providerOf(a) !== undefined && providerOf(a) === providerOf(b);
 
-const ofUsers = ({ fault, place: target }: FaultCase): boolean =>
+const affectsUsers = ({ fault, place: target }: FaultCase): boolean =>
   ['user', 'identity'].includes(fault.at) || (fault.at === 'route' && target.endsWith('-own'));
-const ofDatabase = ({ fault }: FaultCase): boolean => /database|sqlite|migration|schema|fell-back/.test(fault.id);
-const ofCache = ({ fault }: FaultCase): boolean => /cache|prefix|redis|ttl/.test(fault.id);
-const ofChats = ({ fault }: FaultCase): boolean => ['provider', 'route', 'node/provider'].includes(fault.at);
+const affectsDatabase = ({ fault }: FaultCase): boolean => /database|sqlite|migration|schema|fell-back/.test(fault.id);
+const affectsCache = ({ fault }: FaultCase): boolean => /cache|prefix|redis|ttl/.test(fault.id);
+const affectsChats = ({ fault }: FaultCase): boolean => ['provider', 'route', 'node/provider'].includes(fault.at);
 
-/** What shows in listings and streams that a global identity alone may ask for. */
-const asGlobal: readonly string[] = ['node-other-upstream', 'node-other-weights', 'node-other-version', 'balancer-buffers-streams'];
-/** What takes two identities at once to show. */
-const asSeveral: readonly string[] = ['node-mixes-answers'];
+/** These faults show only in listings and streams that need a global identity. */
+const NEED_GLOBAL_IDENTITY: readonly string[] = ['node-other-upstream', 'node-other-weights', 'node-other-version', 'balancer-buffers-streams'];
+/** These faults show only with two concurrent identities. */
+const NEED_TWO_IDENTITIES: readonly string[] = ['node-mixes-answers'];
 
-/** A shared Redis that is not well: entries are missing or late for that alone. */
-const SICK_REDIS: readonly string[] = [
+/** These faults of the shared Redis are enough to make cache entries missing or late. */
+const REDIS_FAULTS: readonly string[] = [
   'redis-down',
   'redis-hangs',
   'redis-full',
@@ -44,7 +44,7 @@ const SICK_REDIS: readonly string[] = [
   'redis-stalls',
 ];
 
-/** The stated rules: who hides whom, and why nobody could see it. Everything else must be named. */
+/** The rules say which fault hides which, and why. Every fault that no rule covers must be found. */
 const masks: readonly Mask[] = [
   {
     by: [
@@ -58,10 +58,10 @@ const masks: readonly Mask[] = [
       'node-drops-authorization',
       'node-rejects-posts',
     ],
-    why: 'that node tells nothing more',
+    why: 'that node gives no further evidence',
     hides: sameNode,
   },
-  { by: ['nothing-answers', 'firewall-rejects-everyone'], why: 'no node tells anything', hides: () => true },
+  { by: ['nothing-answers', 'firewall-rejects-everyone'], why: 'no node gives any evidence', hides: () => true },
   {
     by: ['balancer-rejects-everyone'],
     why: 'nothing comes through the balancer',
@@ -70,28 +70,28 @@ const masks: readonly Mask[] = [
   {
     by: ['mysql-down', 'mysql-hangs', 'all-nodes-fell-back', 'schema-visible-twice'],
     why: 'no node knows a user or uses the database',
-    hides: (masked) => ofUsers(masked) || ofDatabase(masked) || ofChats(masked) || asSeveral.includes(masked.fault.id),
+    hides: (masked) => affectsUsers(masked) || affectsDatabase(masked) || affectsChats(masked) || NEED_TWO_IDENTITIES.includes(masked.fault.id),
   },
   {
     by: ['provider-down', 'provider-rate-limits', 'provider-garbles', 'provider-slow', 'provider-down-covered'],
-    why: 'nothing is asked over that provider any more',
+    why: 'no more requests are sent to that provider',
     hides: (masked, by) => sameProvider(masked, by) || masked.fault.at === 'route',
   },
   {
     by: ['route-missing'],
-    why: 'nothing asks that provider alone any more, and without it no rotation over it is risked',
+    why: 'no direct route probes that provider, so its rotations are skipped',
     hides: (masked, by) => by.place === `direct-${providerOf(masked)}`,
   },
   { by: ['node-on-sqlite', 'node-fell-back-to-sqlite', 'node-on-other-database'], why: 'that node knows no user', hides: sameNode },
   {
     by: ['wrong-route-prefix'],
-    why: 'no global identity is left to ask with',
-    hides: (masked, by) => by.place === 'ops' && (ofCache(masked) || asGlobal.includes(masked.fault.id)),
+    why: 'no global identity is left to probe with',
+    hides: (masked, by) => by.place === 'ops' && (affectsCache(masked) || NEED_GLOBAL_IDENTITY.includes(masked.fault.id)),
   },
-  { by: [...SICK_REDIS, 'default-response-prefix'], why: 'no node writes where the others could be compared', hides: ofCache },
+  { by: [...REDIS_FAULTS, 'default-response-prefix'], why: 'no node writes where the others could be compared', hides: affectsCache },
 ];
 
-/** Why the first of two faults cannot be seen beside the second; undefined: it can, and must be named. */
+/** Returns why the fault `by` hides the fault `masked`, or undefined if `masked` must still be found. */
 export function whyMasked(masked: FaultCase, by: FaultCase): string | undefined {
   return masks.find((mask) => isAmong(by.fault, mask.by) && mask.hides(masked, by))?.why;
 }

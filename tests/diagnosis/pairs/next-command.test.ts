@@ -19,15 +19,15 @@ const cases = drawn(candidates, SAMPLE, seed);
 
 const programs = new URL('../../../node_modules/.bin', import.meta.url).pathname;
 
-/** What a person sees of a command, without what differs from one call to the next. */
+/** The parts of a command's result that are stable from one call to the next. */
 interface Seen {
   readonly exitCode: number | undefined;
-  /** Of curl. */
+  /** The HTTP statuses that curl printed. */
   readonly statuses: readonly string[];
   readonly signs: readonly string[];
 }
 
-/** Text that matters beside statuses: the end of a stream, the upstream, a problem of `doctor`, the state of Redis, a certificate. */
+/** Matches the other relevant output: the end of a stream, the upstream, a problem of `doctor`, the state of Redis or a certificate. */
 const SIGNS = /\[DONE\]|^x-aisbf-upstream: \S+|^✗ \S+|^(?:PONG|role:|maxmemory:|rdb_last_bgsave_status:|notAfter=|issuer=)[^\r\n]*/gim;
 
 /** Their commands show the fault by the timing of their output, or show its cause instead. */
@@ -67,13 +67,13 @@ async function findingsIn(lab: Lab, folder: string): Promise<readonly Finding[]>
   const cluster = join(folder, 'cluster.yaml');
   await writeFile(cluster, lab.clusterFile);
   let { document } = await runAndReplay({ cluster, env: lab.env });
-  // A machine that is too busy cannot tell.
+  // An overloaded machine makes a run inconclusive, so it is repeated.
   for (let runs = 1; runs < 3 && document.verdict === 'unknown'; runs += 1) ({ document } = await runAndReplay({ cluster, env: lab.env }));
   expect(document.findings).not.toEqual([]);
   return document.findings;
 }
 
-describe(`the next command prints something else with the fault than without it (${sampleText(cases.length, candidates.length, seed)})`, () => {
+describe(`the output of the next command differs with and without the fault (${sampleText(cases.length, candidates.length, seed)})`, () => {
   const standing = new StandingLab({ nodes: 3, engine: 'native', disguise: { seed } });
   afterAll(() => standing.drop());
 

@@ -10,10 +10,10 @@ import { allCases, type FaultCase, isWaitedFor } from '../faults/fault-cases.js'
 import { whyMasked } from './masking.js';
 
 const PAIRS = Number(process.env['AISBF_CHECK_PAIR_COUNT'] ?? 40);
-/** Of all pairs, so many must be told in full. */
+/** At least this share of the pairs must be diagnosed completely. */
 const GOAL = 0.9;
 const TIMEOUT_MS = 180_000;
-/** A pair that cannot stand (one fault keeps the other from being proven) gives its turn to the next that is drawn. */
+/** If one fault of a pair keeps the other from being proven, the next drawn pair is used, up to this many times. */
 const MAX_DRAWS = 10;
 
 const seed = scenarioSeed();
@@ -24,7 +24,7 @@ let right = 0;
 
 type Pair = readonly [FaultCase, FaultCase];
 
-/** Two faults of different ids at different places. */
+/** Draws two different faults at different targets. */
 function draw(): Pair {
   for (;;) {
     const [one, other] = [0, 1].map(() => possible[Math.floor(random() * possible.length)]);
@@ -34,7 +34,7 @@ function draw(): Pair {
   }
 }
 
-/** What is drawn depends on the seed alone, whatever stands. */
+/** The draws depend only on the seed, not on which pairs can be injected. */
 const drawn: readonly (readonly Pair[])[] = Array.from({ length: PAIRS }, () => Array.from({ length: MAX_DRAWS }, draw));
 
 async function firstThatStands(pairs: readonly Pair[], disguise: number): Promise<{ readonly lab: Lab; readonly pair: Pair }> {
@@ -56,7 +56,7 @@ const inWords = ({ layer, culprits }: Pick<Expected, 'layer' | 'culprits'>): str
     .sort()
     .join('+')}`;
 
-/** Whether both are named, or one is and masks the other; and nobody else is blamed. */
+/** A pair passes if there is no false positive, and either both faults are found or one is found and masks the other. */
 function judge({ findings }: Document, lab: Lab, pair: Pair): { readonly ok: boolean; readonly told: string } {
   const found = findings.map(({ layer, culprits }) => inWords({ layer: layer ?? '', culprits }));
   const wanted = lab.internals.expected.map(inWords);
@@ -72,7 +72,7 @@ function judge({ findings }: Document, lab: Lab, pair: Pair): { readonly ok: boo
     : { ok: true, told: `${by.name} masks ${masked.name}: ${why}` };
 }
 
-describe(`${PAIRS} pairs of faults at different places (AISBF_CHECK_SEED=${seed})`, () => {
+describe(`${PAIRS} pairs of faults at different targets (AISBF_CHECK_SEED=${seed})`, () => {
   afterAll(() => {
     process.stdout.write(`\npairs, seed ${seed}: ${right} of ${PAIRS}\n${matrix.join('\n')}\n`);
   });
@@ -93,7 +93,7 @@ describe(`${PAIRS} pairs of faults at different places (AISBF_CHECK_SEED=${seed}
     TIMEOUT_MS,
   );
 
-  it(`at least ${GOAL * 100} % are named in full, or the masked one is explained`, () => {
+  it(`in at least ${GOAL * 100} % of the pairs, both faults are found or one masks the other`, () => {
     expect(right / PAIRS).toBeGreaterThanOrEqual(GOAL);
   });
 });

@@ -2,12 +2,12 @@ import { partition, pick } from 'es-toolkit';
 import { oneIdentityEach } from '../../../packages/aisbf-check/src/probe/scheduler/spread-identities.js';
 import { drawNumber, drawOne, type Random, shuffled } from './draw.js';
 
-/** Nodes, identities and routes. */
+/** The numbers of nodes, identities and routes. */
 export type Size = readonly [number, number, number];
 
 export interface Route {
   readonly id: string;
-  /** Of a rotation several, of which each request reaches one. */
+  /** A rotation has several providers, and each request reaches one of them. */
   readonly providers: readonly string[];
 }
 
@@ -20,9 +20,9 @@ export interface SimulatedCluster {
   readonly namesNodes: boolean;
 }
 
-/** One request: what is known of it, and what only the simulator knows. */
+/** One request. Only the simulator knows `reachedProvider`, and `servedNode` behind a balancer that does not name its nodes. */
 export interface SimulatedRequest {
-  /** Its place in the order in which all were sent. */
+  /** The position of the request in the order of sending. */
   readonly at: number;
   readonly entry: 'direct' | 'balancer';
   readonly identity: string;
@@ -32,15 +32,15 @@ export interface SimulatedRequest {
   readonly servedNode: string;
 }
 
-const numbered = (letter: string, count: number): readonly string[] => Array.from({ length: count }, (_, at) => `${letter}${at + 1}`);
+const numbered = (letter: string, count: number): readonly string[] => Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 
 /** A third of the routes are rotations over two or three providers. */
 export function drawCluster(random: Random, [nodes, identities, routes]: Size): SimulatedCluster {
   const providers = numbered('p', 3 + drawNumber(random, 6));
   const rotations = Math.max(1, Math.round(routes / 3));
   const order = shuffled(random, providers);
-  const drawn = numbered('r', routes).map((id, at): Route => {
-    if (at < routes - rotations) return { id, providers: order.slice(at % providers.length, (at % providers.length) + 1) };
+  const drawn = numbered('r', routes).map((id, index): Route => {
+    if (index < routes - rotations) return { id, providers: order.slice(index % providers.length, (index % providers.length) + 1) };
     return { id, providers: shuffled(random, providers).slice(0, Math.min(providers.length, 2 + drawNumber(random, 2))) };
   });
   const used = new Set(drawn.flatMap((route) => route.providers));
@@ -53,10 +53,10 @@ export function drawCluster(random: Random, [nodes, identities, routes]: Size): 
   };
 }
 
-/** A request as it could be sent. */
+/** A request that has not been sent yet. */
 export type Sendable = Pick<SimulatedRequest, 'entry' | 'identity' | 'route' | 'providers'> & { readonly node?: string };
 
-/** Every identity and route to each node directly and once through the balancer. */
+/** Returns a request for every identity and route, to each node directly and once through the balancer. */
 export const sendableTo = ({ nodes, identities, routes }: SimulatedCluster): readonly Sendable[] =>
   identities.flatMap((identity) =>
     routes.flatMap(({ id: route, providers }) => [
@@ -73,10 +73,10 @@ export const sent = ({ node, ...request }: Sendable, at: number, random: Random,
   servedNode: node ?? drawOne(random, nodes),
 });
 
-/** Which requests a run sends: all, or to each node and route directly only one identity's, as with a small budget. */
+/** Which requests a run sends: `whole` sends all. `spread` uses one identity for each node and route, as a small budget does. */
 export type Design = 'whole' | 'spread';
 
-/** Chosen as the product chooses. */
+/** Selects the direct requests with the same function as the product. */
 function spread(requests: readonly Sendable[]): readonly Sendable[] {
   const [direct, balanced] = partition(requests, ({ entry }) => entry === 'direct');
   const cases = new Map(
@@ -85,7 +85,7 @@ function spread(requests: readonly Sendable[]): readonly Sendable[] {
   return [...oneIdentityEach([...cases.keys()]).flatMap((testCase) => cases.get(testCase) ?? []), ...balanced];
 }
 
-/** All that can be sent, so many times, in a random order. */
+/** Sends each request of the design `repeats` times, in a random order. */
 export function drawRequests(
   random: Random,
   cluster: SimulatedCluster,

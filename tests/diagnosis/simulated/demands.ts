@@ -4,17 +4,17 @@ import { KINDS, type Kind } from './hidden-cause.js';
 import { withMoreRequests } from './more-requests.js';
 import { type Conditions, type World, worldOf } from './world.js';
 
-/** What is demanded of the diagnosis under some conditions, in percent of the worlds. */
+/** The accuracy that the diagnosis must reach under some conditions, in percent of the worlds (simulated clusters with hidden causes). */
 export interface Demand {
   readonly name: string;
-  /** Worlds whose causes are all named, and nothing else, at least. */
+  /** The minimum share of worlds in which exactly the true causes are named. */
   readonly exact: number;
-  /** Worlds where something innocent is named for certain, at most. */
+  /** The maximum share of worlds with a false positive that is reported as certain. */
   readonly wrongButSure: number;
   conditions(random: Random): Conditions;
-  /** Which of the worlds count; all of them unless given. */
+  /** Selects the worlds that count. By default all of them do. */
   counts?(world: World): boolean;
-  /** So many more requests are sent then, which the engine chooses. */
+  /** The number of additional requests, which the engine chooses. */
   readonly moreRequests?: number;
 }
 
@@ -36,12 +36,12 @@ const mixed = (random: Random): Conditions => ({
   rate: drawOne(random, RATES),
 });
 
-/** One row for each rate: two requests of each kind, and 2 % that fail by chance. */
+/** Returns one demand for each failure rate. Each request is sent twice, and 2 % fail by chance. */
 const bySize = (size: Size, causes: number, exact: readonly number[], wrongButSure: readonly number[]): readonly Demand[] =>
-  RATES.map((rate, at) => ({
+  RATES.map((rate, index) => ({
     name: `${size.join('x')}, ${causes} ${causes === 1 ? 'cause' : 'causes'}, rate ${rate}`,
-    exact: exact[at] ?? 0,
-    wrongButSure: wrongButSure[at] ?? 0,
+    exact: exact[index] ?? 0,
+    wrongButSure: wrongButSure[index] ?? 0,
     conditions: () => ({ size, repeats: 2, causes, noise: 0.02, rate }),
   }));
 
@@ -59,11 +59,11 @@ const SMALL: readonly Size[] = [
   [5, 3, 12],
 ];
 
-/** One request of each kind, and then 48 more that tell most. */
+/** Returns demands for runs that send each request once, and then the 48 most informative ones. */
 const afterMore = (causes: number, exact: readonly number[]): readonly Demand[] =>
-  RATES.map((rate, at) => ({
+  RATES.map((rate, index) => ({
     name: `48 more requests, ${causes} ${causes === 1 ? 'cause' : 'causes'}, rate ${rate}`,
-    exact: exact[at] ?? 0,
+    exact: exact[index] ?? 0,
     wrongButSure: 1,
     conditions: (random) => ({ size: drawOne(random, SMALL), repeats: 1, causes, noise: 0.02, rate, kinds: WITHOUT_PERIODS }),
     moreRequests: 48,
@@ -94,14 +94,17 @@ export const demands: readonly Demand[] = [
   { name: 'everything mixed', exact: 72, wrongButSure: 0.7, conditions: mixed },
 ];
 
-/** Clusters of which a small budget lets only one identity call each route on each node. Nothing is demanded of them; the rows above are the same with all. */
+/**
+ * In these rows a small budget lets only one identity call each route on each node. They have no goals, and are for comparison with
+ * `demands`.
+ */
 export const spreadRows: readonly Demand[] = SPREAD.flatMap((size) =>
   [1, 2].flatMap((causes) =>
     bySize(size, causes, [], []).map((row) => ({ ...row, conditions: (random) => ({ ...row.conditions(random), design: 'spread' }) })),
   ),
 );
 
-/** Chance failures and no cause: whoever is named is innocent. */
+/** These worlds have random failures and no cause, so every suspect is a false positive. */
 export const onlyNoise: Demand = {
   name: 'no cause, 2 or 5 % noise',
   exact: 98,
@@ -110,7 +113,7 @@ export const onlyNoise: Demand = {
   counts: ({ outcomes }) => outcomes.some(({ failed }) => failed),
 };
 
-/** So many worlds of a row, the same for the same seed. */
+/** Generates `count` worlds for a demand. The same seed gives the same worlds. */
 export function* worldsOf({ conditions, counts = () => true, moreRequests = 0 }: Demand, count: number, seed: number): Iterable<World> {
   const random = seededRandom(seed);
   for (let found = 0; found < count; ) {

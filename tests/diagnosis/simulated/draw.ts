@@ -1,16 +1,16 @@
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 
-/** Numbers in [0, 1). */
+/** Returns a number in [0, 1). */
 export type Random = () => number;
 
-/** Numbers that a seed fixes. */
+/** Returns a generator whose sequence depends only on the seed. */
 export function seededRandom(seed: number): Random {
   const generator = xoroshiro128plus(seed);
   return () => uniformFloat64(generator);
 }
 
-/** A whole number from 0 to `below` - 1. */
+/** Returns an integer from 0 to `below` - 1. */
 export const drawNumber = (random: Random, below: number): number => Math.floor(random() * below);
 
 export function drawOne<T>(random: Random, items: readonly T[]): T {
@@ -19,7 +19,7 @@ export function drawOne<T>(random: Random, items: readonly T[]): T {
   return item;
 }
 
-/** Fisher and Yates, from the end. */
+/** Returns a shuffled copy (Fisher-Yates). */
 export function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
   const result = [...items];
   for (let last = result.length - 1; last > 0; last -= 1) {

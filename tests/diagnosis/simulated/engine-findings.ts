@@ -8,8 +8,8 @@ import type { Finding } from './score.js';
 
 const FACTORS: readonly Factor[] = ['node', 'identity', 'route', 'provider', 'entry', 'order'];
 
-/** What a request meets, as far as that is known. */
-const metBy = ({ node, identity, route, providers, entry }: Omit<Outcome, 'at' | 'failed'>): Candidate<Factor> => ({
+/** Returns the known components that a request depends on. */
+const candidateOf = ({ node, identity, route, providers, entry }: Omit<Outcome, 'at' | 'failed'>): Candidate<Factor> => ({
   met: [
     ...(node === undefined ? [] : [{ factor: 'node' as const, level: node }]),
     { factor: 'identity', level: identity },
@@ -20,9 +20,9 @@ const metBy = ({ node, identity, route, providers, entry }: Omit<Outcome, 'at' |
   ...(node === undefined ? { unknown: ['node'] } : {}),
 });
 
-const observationOf = (outcome: Outcome): Observation<Factor> => ({ ...metBy(outcome), failed: outcome.failed ? 1 : 0, of: 1 });
+const observationOf = (outcome: Outcome): Observation<Factor> => ({ ...candidateOf(outcome), failed: outcome.failed ? 1 : 0, of: 1 });
 
-/** Outcomes as the engine takes them, with the periods that show in their order. */
+/** Converts outcomes to the engine's input, and marks periodic failures in their order. */
 const observationsOf = (outcomes: readonly Outcome[]): readonly Observation<Factor>[] => withPeriods(outcomes.map(observationOf));
 
 const OPTIONS: LocateOptions<Factor> = { factors: FACTORS, grouped: 'node', choices: { order: PERIODS } };
@@ -31,10 +31,10 @@ const locateCauses = (observations: readonly Observation<Factor>[]): readonly Lo
 
 const named = (cause: Cause): Cause => (cause.length === 0 ? [{ factor: 'everything', level: '*' }] : cause);
 
-/** What `locate` alone says of the outcomes and their order. */
+/** Returns the findings of the engine `locate` alone, without the rest of `diagnose`. */
 export const engineFindings = (outcomes: readonly Outcome[]): readonly Finding[] =>
-  locateCauses(observationsOf(outcomes)).map((one) => ({
-    ...one,
-    cause: one.kind === 'unattributed' ? [] : named(one.cause),
-    rivals: one.rivals.map(named),
+  locateCauses(observationsOf(outcomes)).map((located) => ({
+    ...located,
+    cause: located.kind === 'unattributed' ? [] : named(located.cause),
+    rivals: located.rivals.map(named),
   }));

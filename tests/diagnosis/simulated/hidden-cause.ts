@@ -8,7 +8,7 @@ export interface Level {
   readonly level: string;
 }
 
-/** Levels of different factors take part together; of several of one factor, any. */
+/** A cause affects a request that matches all of its factors. If a factor has several levels, any one of them matches. */
 export type Cause = readonly Level[];
 
 export const KINDS = ['node', 'identity', 'route', 'provider', 'entry', 'pair', 'group', 'every'] as const;
@@ -23,7 +23,7 @@ export interface HiddenCause {
 export interface Outcome {
   readonly at: number;
   readonly entry: 'direct' | 'balancer';
-  /** Missing where the balancer does not say. */
+  /** The node is missing if the balancer does not name it. */
   readonly node?: string;
   readonly identity: string;
   readonly route: string;
@@ -45,7 +45,7 @@ function drawLevel(random: Random, { nodes, identities, routes, providers }: Sim
   return { factor, level: drawOne(random, levels[factor]) };
 }
 
-/** Each k-th request, as often as the rate says. */
+/** Draws a period, so that every k-th request fails at about the given rate. */
 function drawPeriod(random: Random, rate: number): string {
   const period = rate === 0.2 ? 5 : rate === 0.5 ? 2 : drawOne(random, [2, 5]);
   return `every ${period} from ${drawNumber(random, period)}`;
@@ -69,9 +69,9 @@ export function drawCause(random: Random, cluster: SimulatedCluster, kind: Kind,
   }
 }
 
-function isInPeriod(at: number, level: string): boolean {
+function isInPeriod(position: number, level: string): boolean {
   const [period = 1, first = 0] = (level.match(/\d+/g) ?? []).map(Number);
-  return at % period === first;
+  return position % period === first;
 }
 
 const byFactor = (cause: Cause): readonly (readonly Level[])[] =>
@@ -90,7 +90,7 @@ function hasLevel(request: SimulatedRequest, { factor, level }: Level): boolean 
   return levels[factor] === level;
 }
 
-/** Whether a request met the cause. */
+/** Returns true if the cause affects the request. */
 export const touches = (cause: Cause, request: SimulatedRequest): boolean =>
   byFactor(cause).every((levels) => levels.some((level) => hasLevel(request, level)));
 
@@ -102,7 +102,7 @@ function mayHaveLevel(outcome: Outcome, { factor, level }: Level): boolean {
   return outcome[factor] === level;
 }
 
-/** For each outcome whether its request may have met the cause, as far as a run can see. */
+/** Returns for each outcome whether the cause may have affected it, as far as a run can see. */
 export function supportOf(cause: Cause, outcomes: readonly Outcome[]): readonly boolean[] {
   const factors = byFactor(cause);
   return outcomes.map((outcome) => factors.every((levels) => levels.some((level) => mayHaveLevel(outcome, level))));

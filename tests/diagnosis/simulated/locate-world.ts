@@ -9,7 +9,7 @@ import type { Finding } from './score.js';
 
 const FACTORS: readonly Factor[] = ['node', 'identity', 'route', 'provider', 'entry', 'everything'];
 
-/** A chat as a test case of route-matrix. Its failure says nothing of the cause. */
+/** Returns a chat as a test case of route-matrix. Its failure gives no hint of the cause. */
 export function testCaseOf(
   { node, identity, route, providers, entry }: Omit<Outcome, 'at' | 'failed'>,
   failed: number,
@@ -37,7 +37,7 @@ export function testCasesOf(outcomes: readonly Outcome[]): readonly JudgedCase[]
 const causeOf = (suspects: readonly Suspect[]): Cause =>
   suspects.flatMap(({ factor, level }) => FACTORS.filter((one) => one === factor).map((one) => ({ factor: one, level })));
 
-/** What `diagnose` says of a world's outcomes where no rule knows them. */
+/** Returns the findings of `diagnose` for outcomes that match no rule. */
 export const findingsFor = (outcomes: readonly Outcome[]): readonly Finding[] =>
   attributeRemainder(testCasesOf(outcomes)).map(({ kind, culprits, rivals, doubtful }) => ({
     kind,

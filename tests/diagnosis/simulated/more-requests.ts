@@ -8,21 +8,21 @@ import type { Outcome } from './hidden-cause.js';
 import { testCaseOf, testCasesOf } from './locate-world.js';
 import { outcomeOf, type World } from './world.js';
 
-/** So many are sent before the engine looks at all outcomes again. */
-const BATCH = 8;
+/** The engine re-evaluates all outcomes after this many requests. */
+const BATCH_SIZE = 8;
 
 const observed = (cases: readonly JudgedCase[]) =>
   observationsOf(cases, () => ({ byCheck: [], byToken: [] })).map(({ observation }) => observation);
 
-/** A world with the outcomes of so many more requests: those that the engine chooses, or any where none would tell anything. */
+/** Adds the outcomes of `count` more requests to a world. The engine chooses them, and random ones fill up if too few are informative. */
 export function withMoreRequests(world: World, count: number, random: Random): World {
   const sendable = shuffled(random, sendableTo(world.cluster));
   const outcomes: Outcome[] = [...world.outcomes];
   const candidates = observed(sendable.map((request) => testCaseOf(request, 1, 1)));
-  for (let left = count; left > 0; left -= BATCH) {
-    const size = Math.min(left, BATCH);
+  for (let left = count; left > 0; left -= BATCH_SIZE) {
+    const size = Math.min(left, BATCH_SIZE);
     const chosen = informativeRequests(observed(testCasesOf(outcomes)), candidates, comparison).slice(0, size);
-    const requests = Array.from({ length: size }, (_, at) => sendable[chosen[at] ?? -1] ?? drawOne(random, sendable));
+    const requests = Array.from({ length: size }, (_, index) => sendable[chosen[index] ?? -1] ?? drawOne(random, sendable));
     for (const request of requests) outcomes.push(outcomeOf(world, sent(request, outcomes.length, random, world.cluster), random));
   }
   return { ...world, outcomes };

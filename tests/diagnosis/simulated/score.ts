@@ -12,9 +12,9 @@ export interface Finding {
 export interface Score {
   /** Every cause is named, and nothing else. */
   readonly isExact: boolean;
-  /** Something that is no cause is called `attributed`, or everything is blamed for certain. */
+  /** A false positive is reported as `attributed`, or `everything` is wrongly reported as the cause. */
   readonly isWrongButSure: boolean;
-  /** Something that is no cause is named without an alternative, whatever it is called. */
+  /** A false positive of any kind is reported without an alternative. */
   readonly isWrongWithoutAlternative: boolean;
   readonly isSure: boolean;
   readonly alternatives: number;
@@ -30,20 +30,20 @@ const nameOf = (cause: Cause): string =>
 const partsOf = (cause: Cause): readonly Cause[] =>
   new Set(cause.map(({ factor }) => factor)).size === 1 ? cause.map((one) => [one]) : [cause];
 
-/** More alternatives than anybody would try. */
+/** A longer list of alternatives is useless to a reader, so it does not count. */
 const MAX_ALTERNATIVES = 64;
 
-/** Compares what an engine says with what was wrong. */
+/** Compares an engine's findings with the true causes. */
 export function scoreOf({ outcomes, causes }: World, findings: readonly Finding[]): Score {
   const period = causes.find(({ kind }) => kind === 'every')?.cause[0]?.level;
   const wanted = new Set(causes.filter(({ kind }) => kind !== 'every').flatMap(({ cause }) => partsOf(cause).map(nameOf)));
   const areAlike = (one: Cause, other: Cause): boolean => isSame(supportOf(one, outcomes), supportOf(other, outcomes));
 
-  /** What a finding finds of the causes; nothing where a part of it is wrong. */
+  /** Returns the true causes that a finding names, or undefined if any part of it is wrong. */
   const foundBy = ({ kind, cause, rivals }: Finding): readonly string[] | undefined => {
     const named = cause.find(({ factor }) => factor === 'order');
     if (named !== undefined) return named.level === period ? [named.level] : undefined;
-    // That each k-th request fails shows as a share of everything, or as failures that nothing explains.
+    // A periodic failure may be reported as a share of everything, or as unexplained failures.
     if (kind === 'everything' || kind === 'unattributed') return period !== undefined ? [period] : kind === 'unattributed' ? [] : undefined;
     const others = kind === 'attributed' ? [] : rivals.flatMap(partsOf);
     const found = partsOf(cause).map((part) => {
@@ -56,7 +56,7 @@ export function scoreOf({ outcomes, causes }: World, findings: readonly Finding[
   };
 
   const found = findings.map(foundBy);
-  const wrong = findings.filter((_, at) => found[at] === undefined);
+  const wrong = findings.filter((_, index) => found[index] === undefined);
   const isSure = ({ kind }: Finding): boolean => kind === 'attributed' || kind === 'everything';
   const all = new Set(found.flatMap((names) => names ?? []));
   return {

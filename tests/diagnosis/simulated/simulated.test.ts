@@ -7,8 +7,8 @@ const seed = scenarioSeed();
 const WORLDS = 25;
 
 /**
- * The engine alone on a few clusters of the bench, with bounds so generous that no seed misses them by bad luck. In the order of the demands: at least so
- * many of 25 right.
+ * The minimum number of correct results in 25 worlds, for the engine alone on some rows of the benchmark. The bounds are generous, so that
+ * no seed misses them by chance.
  */
 const MIN_RIGHT: Readonly<Record<string, number>> = {
   '3x2x6, 1 cause, rate 1': 21,
@@ -28,17 +28,17 @@ describe(`simulated clusters with hidden causes (AISBF_CHECK_SEED=${seed})`, () 
     expect(tally.wrongButSure).toBeLessThanOrEqual(3);
   });
 
-  test('the attribution of diagnose keeps its figure of the first row', () => {
+  test('the attribution of diagnose keeps its accuracy on the first row', () => {
     const worlds = demands.slice(0, 1).flatMap((demand) => [...worldsOf(demand, 50, 1)]);
     expect(tallyOf(worlds).exact).toBeGreaterThanOrEqual(46);
   });
 
-  test('links and stores: one cause and two', () => {
+  test('locates one and two causes among links and stores', () => {
     expect(countPathsFound(WORLDS, seed, 1, 1)).toBeGreaterThanOrEqual(22);
     expect(countPathsFound(WORLDS, seed, 2, 1)).toBeGreaterThanOrEqual(19);
   });
 
-  test('without a cause nobody is named for certain, and hardly anybody at all', () => {
+  test('rarely names a suspect if there is no cause, and almost never as certain', () => {
     const tally = tallyOf(worldsOf(onlyNoise, 2 * WORLDS, seed), engineFindings);
     expect(tally.wrongButSure).toBeLessThanOrEqual(1);
     expect(tally.exact).toBeGreaterThanOrEqual(42);

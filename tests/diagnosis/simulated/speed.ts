@@ -14,7 +14,7 @@ export interface Speed {
   readonly seconds: number;
 }
 
-/** The CPU time that it takes to locate two causes among about 10,000 and 100,000 observations, the best of `runs`. */
+/** Measures the CPU time to locate two causes among about 10,000 and 100,000 observations. It takes the best of `runs`. */
 export function measureSpeed(seed: number, runs: number): readonly Speed[] {
   return SIZES.flatMap((size) =>
     [1, 0.5, 0.2].flatMap((rate) => {

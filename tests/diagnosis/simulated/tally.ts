@@ -15,7 +15,7 @@ export interface Tally {
 
 const count = <T>(items: readonly T[], isCounted: (item: T) => boolean): number => items.filter(isCounted).length;
 
-/** Locates the causes of every world and counts how right the findings are. */
+/** Locates the causes of every world and sums up the scores of the findings. */
 export function tallyOf(worlds: Iterable<World>, findingsOf = findingsFor): Tally {
   const results = Array.from(worlds, (world) => {
     const findings = findingsOf(world.outcomes);

@@ -14,7 +14,7 @@ export interface Conditions {
   readonly kinds?: readonly Kind[];
 }
 
-/** What a run would record, and what was wrong. */
+/** A simulated cluster with hidden causes, and the outcomes that a run would record on it. */
 export interface World {
   readonly conditions: Conditions;
   readonly outcomes: readonly Outcome[];
@@ -29,7 +29,7 @@ function drawKinds(random: Random, { causes, kinds = KINDS }: Conditions): reado
   return ONLY_ONCE.some((kind) => drawn.filter((one) => one === kind).length > 1) ? undefined : drawn;
 }
 
-/** Causes of one factor that are all of its levels together are everything, and not that factor. */
+/** Returns true if the causes include every level of a factor. They could then not be distinguished from a failure of everything. */
 function coverAFactor(causes: readonly HiddenCause[], { nodes, identities, routes, providers }: SimulatedCluster): boolean {
   const sizes = { node: nodes.length, identity: identities.length, route: routes.length, provider: providers.length, entry: 2 };
   const alone = causes.flatMap(({ cause }) => (new Set(cause.map(({ factor }) => factor)).size === 1 ? cause : []));
@@ -38,20 +38,20 @@ function coverAFactor(causes: readonly HiddenCause[], { nodes, identities, route
   );
 }
 
-/** Whether the outcomes could tell each cause from everything, from half of itself and from the others. */
+/** Returns true if the outcomes can distinguish each cause from everything, from either half of a pair, and from the other causes. */
 function canBeFound(causes: readonly HiddenCause[], outcomes: readonly Outcome[]): boolean {
   const supports = causes.map(({ cause }) => supportOf(cause, outcomes));
-  return causes.every(({ kind, cause }, at) => {
-    const own = supports[at] ?? [];
-    if (!own.includes(true) || !own.includes(false)) return false;
-    if (kind === 'pair' && cause.some((half) => isSame(supportOf([half], outcomes), own))) return false;
+  return causes.every(({ kind, cause }, index) => {
+    const support = supports[index] ?? [];
+    if (!support.includes(true) || !support.includes(false)) return false;
+    if (kind === 'pair' && cause.some((half) => isSame(supportOf([half], outcomes), support))) return false;
     return causes.every(
-      ({ kind: other }, place) => place === at || kind === 'every' || other === 'every' || !isWithin(own, supports[place] ?? []),
+      ({ kind: other }, otherIndex) => otherIndex === index || kind === 'every' || other === 'every' || !isWithin(support, supports[otherIndex] ?? []),
     );
   });
 }
 
-/** What a run records of a request; the node behind a balancer only where that names it. */
+/** Returns what a run records of a request. The node behind a balancer is known only if the balancer names it. */
 function recorded(
   { at, entry, identity, route, providers, servedNode }: SimulatedRequest,
   { namesNodes }: SimulatedCluster,
@@ -66,7 +66,7 @@ export function outcomeOf({ cluster, causes, conditions: { noise, rate } }: Worl
   return recorded(request, cluster, failures.includes(true));
 }
 
-function attempt(random: Random, conditions: Conditions): World | undefined {
+function tryDrawWorld(random: Random, conditions: Conditions): World | undefined {
   const cluster = drawCluster(random, conditions.size);
   const requests = drawRequests(random, cluster, conditions);
   const causes = drawKinds(random, conditions)?.map((kind) => ({ kind, cause: drawCause(random, cluster, kind, conditions.rate) }));
@@ -74,25 +74,25 @@ function attempt(random: Random, conditions: Conditions): World | undefined {
   const hits = causes.map(() => 0);
   const outcomes = requests.map((request): Outcome => {
     let failed = random() < conditions.noise;
-    causes.forEach(({ kind, cause }, at) => {
+    causes.forEach(({ kind, cause }, index) => {
       if (!touches(cause, request) || !(kind === 'every' || random() < conditions.rate)) return;
-      hits[at] = (hits[at] ?? 0) + 1;
+      hits[index] = (hits[index] ?? 0) + 1;
       failed = true;
     });
     return recorded(request, cluster, failed);
   });
-  // A cause that did not show at least twice cannot be asked for.
+  // The engine cannot be expected to find a cause that made fewer than 2 requests fail.
   const isFair = !coverAFactor(causes, cluster) && hits.every((count) => count >= 2) && canBeFound(causes, outcomes);
   return isFair ? { conditions, outcomes, causes, cluster } : undefined;
 }
 
 const MAX_ATTEMPTS = 400;
 
-/** The world of a seed; none where these conditions hardly allow one. */
+/** Returns the world of a seed, or undefined if no attempt gives a solvable one under these conditions. */
 export function worldOf(seed: number, conditions: Conditions): World | undefined {
   const random = seededRandom(seed);
   for (let count = 0; count < MAX_ATTEMPTS; count += 1) {
-    const world = attempt(random, conditions);
+    const world = tryDrawWorld(random, conditions);
     if (world !== undefined) return world;
   }
   return undefined;

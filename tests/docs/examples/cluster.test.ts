@@ -13,8 +13,8 @@ import { install, packInto, VITEST } from '../../support/tarballs.js';
 import { withFault } from '../../support/with-fault.js';
 
 /**
- * `examples/cluster`, copied into an empty folder as somebody else would, with aisbf-check from its tarball, against a lab in containers where
- * a Docker engine answers.
+ * These tests copy `examples/cluster` into an empty folder, install aisbf-check from its tarball, and run it against a lab. The lab uses
+ * containers if a Docker engine is available.
  */
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const MINUTES = 60_000;
@@ -38,7 +38,7 @@ beforeAll(async () => {
   project = await realpath(await mkdtemp(join(tmpdir(), 'aisbf-check-example-')));
   await cp(join(root, 'examples', 'cluster'), project, { recursive: true });
   const tarballs = await packInto(project);
-  // Its package.json names a package that makes Allure's pages only.
+  // The example's development dependencies are needed only to render the Allure pages.
   await execa('npm', ['pkg', 'delete', 'devDependencies'], { cwd: project });
   await install(project, tarballs['aisbf-check'], ...VITEST);
   const script = [
@@ -78,7 +78,7 @@ async function suite(folder: string, clusterFile = 'aisbf-check.yaml') {
   return { exitCode, tests };
 }
 
-test('is green on a healthy cluster, with a test for each spec on every node', { timeout: 5 * MINUTES }, async () => {
+test('passes on a healthy cluster, with a test for each spec on every node', { timeout: 5 * MINUTES }, async () => {
   const { exitCode, tests } = await suite(project);
   const others = tests.filter(({ status }) => status !== 'passed');
   // The example does not allow changes.
@@ -91,7 +91,7 @@ test('is green on a healthy cluster, with a test for each spec on every node', {
   expect(exitCode).toBe(0);
 });
 
-test('with all that its comments offer: a finding names a node that lacks a rotation', { timeout: 5 * MINUTES }, async () => {
+test('with every commented setting enabled, a finding names a node that lacks a rotation', { timeout: 5 * MINUTES }, async () => {
   const commented = await readFile(join(project, 'aisbf-check.yaml'), 'utf8');
   await writeFile(join(project, 'whole.yaml'), commented.replace(/# (?=- |[a-z]+: )/g, ''));
   const { exitCode, tests } = await withFault(lab, 'node-lacks-rotation:aisbf-2', () => suite(project, 'whole.yaml'));
@@ -109,7 +109,7 @@ test('the files at the top of README give the tests shown there', { timeout: 5 *
   const readme = await readFile(join(root, 'README.md'), 'utf8');
   const folder = join(project, 'readme');
   const addresses = lab.nodes.map(({ url }) => url);
-  // The first line of each block that is a file names it.
+  // A block that shows a file has the file's name in its first line.
   for (const [, text = '', name = ''] of readme.matchAll(/^```(?:yaml|ts)\n((?:#|\/\/) (\S+)\n.*?)^```$/gms)) {
     await mkdir(dirname(join(folder, name)), { recursive: true });
     await writeFile(

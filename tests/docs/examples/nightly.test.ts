@@ -16,7 +16,7 @@ const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 
 const gitlab = z.object({ nightly: z.object({ script: z.array(z.string()) }) });
 
-/** What each of them runs, as a shell gets it; packages are there already. */
+/** The shell command of each scheduler example, without the installation of packages. */
 const SCRIPTS: readonly (readonly [string, () => string])[] = [
   ['crontab', () => /^0 3 \* \* \* {2}(.*)$/m.exec(read('crontab'))?.[1] ?? ''],
   ['aisbf-check.service', () => `cd aisbf-check && ${/^ExecStart=(.*)$/m.exec(read('aisbf-check.service'))?.[1]}`],
@@ -24,7 +24,7 @@ const SCRIPTS: readonly (readonly [string, () => string])[] = [
   ['Jenkinsfile', () => `cd aisbf-check && ${/sh '(npx .*)'/.exec(read('Jenkinsfile'))?.[1]}`],
 ];
 
-test.each(SCRIPTS)('what %s runs is a night', async (_name, scriptOf) => {
+test.each(SCRIPTS)('the command in %s completes a nightly run', async (_name, scriptOf) => {
   await using place = await aWorkspace();
   await using node = await startTinyNode();
   const project = join(place.folder, 'aisbf-check');
@@ -38,7 +38,7 @@ test.each(SCRIPTS)('what %s runs is a night', async (_name, scriptOf) => {
   expect(readFileSync(join(project, 'reports', 'report.html'), 'utf8')).toContain('Last 30 days: 1 run');
 });
 
-test('systemd accepts the units, where it is there', async () => {
+test('systemd accepts the units, if it is installed', async () => {
   await using place = await aWorkspace();
   const units = ['aisbf-check.service', 'aisbf-check.timer'].map((name) => join(folder, name));
   const { error, status, stderr } = spawnSync('systemd-analyze', ['--user', 'verify', ...units], {

@@ -1,4 +1,4 @@
-/** A phrase that one file may hold all the same. */
+/** An exception that allows a forbidden phrase in one file. */
 export interface AllowedPhrase {
   readonly file: string;
   readonly text: string;

@@ -1,10 +1,10 @@
-/** Something that no text of ours says any more, and what it says instead. */
+/** A phrase that the project's texts must not contain, with its replacement. */
 export interface ForbiddenPhrase {
   readonly phrase: RegExp;
   readonly instead: string;
 }
 
-/** In strings of the program and in pages alike. */
+/** These phrases are forbidden in the strings of the program and in pages. */
 export const FORBIDDEN: readonly ForbiddenPhrase[] = [
   { phrase: /\b(?:bring|brings|brought)\b[^.;:|]{0,40}\babout\b/i, instead: 'inject a fault' },
   { phrase: /\bheal(?:s|ed|ing)?\b/i, instead: 'revert a fault' },
@@ -34,7 +34,7 @@ export const FORBIDDEN: readonly ForbiddenPhrase[] = [
   { phrase: /\bspreads? the blame\b|\bpart sick\b|\bsick (?:part|node)s?\b/i, instead: 'a component that is down or fails' },
 ];
 
-/** In pages only: single words that are names in the program's own code. */
+/** These words are forbidden only in pages, because the code uses them as names. */
 export const FORBIDDEN_IN_PAGES: readonly ForbiddenPhrase[] = [
   { phrase: /\bcells?\b/i, instead: 'test case, result' },
   { phrase: /\bgarbage\b/i, instead: 'truncated, corrupted or malformed' },

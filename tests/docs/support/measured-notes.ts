@@ -1,15 +1,15 @@
-/** A section's number, with an item of it: `5.3`, `12.B 3`, `9 row 4`, `D4`. */
+/** Matches a section number with an optional item: `5.3`, `12.B 3`, `9 row 4` or `D4`. */
 const REFERENCE = String.raw`(?:\d+(?:\.(?:\d+|[A-H]))?(?: (?:row )?\d+)?|D\d+)`;
 const REMARK = String.raw`(?: \([^)]*\))?`;
 const CITATION = new RegExp(`docs/internals/aisbf (${REFERENCE}${REMARK}(?:(?:,| and) ${REFERENCE}${REMARK})*)`, 'g');
 
-/** What a text cites of `docs/internals/aisbf`: sections, each with its item where it names one. */
+/** Returns the sections and items of `docs/internals/aisbf` that a text cites. */
 export const citedIn = (text: string): readonly string[] =>
   [...text.replaceAll(/\n\s*\*? ?/g, ' ').matchAll(CITATION)].flatMap(([, list = '']) =>
     [...list.replaceAll(/ \([^)]*\)/g, '').matchAll(new RegExp(REFERENCE, 'g'))].map(([reference]) => reference.replace(' row ', ' ')),
   );
 
-/** What a page of `docs/internals/aisbf` has that can be cited: headings with a number, and in their sections numbered items and rows. */
+/** Returns the numbered headings, items and rows of a page of `docs/internals/aisbf`. */
 export function citable(page: string): readonly string[] {
   const found: string[] = [];
   let section = '';

@@ -10,7 +10,7 @@ import type { ShownCommand } from './shown-commands.js';
 
 const tool = fileURLToPath(new URL('../../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
 
-/** The package as if it were installed; mail that goes nowhere. */
+/** These scripts stand in for the installed package, for npx and for a mail program. */
 const SHIMS = {
   'aisbf-check': `#!/bin/sh\nexec "${process.execPath}" "${tool}" "$@"\n`,
   npx: '#!/bin/sh\n[ "$1" = --no-install ] && shift\nexec "$@"\n',
@@ -19,15 +19,15 @@ const SHIMS = {
 
 type Environment = Readonly<Record<string, string>>;
 
-/** What `aisbf-check lab -- COMMAND` sets; the store's password goes where the MySQL client reads it by itself. */
-async function inLab(lab: Lab, folder: string): Promise<Environment> {
+/** Returns the environment that `aisbf-check lab -- COMMAND` sets, and writes the cluster file and the MySQL client's password file. */
+async function prepareLabEnvironment(lab: Lab, folder: string): Promise<Environment> {
   await writeFile(join(folder, 'aisbf-check.yaml'), lab.clusterFile);
   await writeFile(join(folder, '.my.cnf'), mysqlClientOptions(lab), { mode: 0o600 });
   return { ...lab.env, ...playbookVariables(lab) };
 }
 
-async function runAll(commands: readonly ShownCommand[], folder: string, more: Environment): Promise<readonly string[]> {
-  const env = { ...more, HOME: folder, PATH: `${folder}:${process.env['PATH']}` };
+async function runAll(commands: readonly ShownCommand[], folder: string, extraEnv: Environment): Promise<readonly string[]> {
+  const env = { ...extraEnv, HOME: folder, PATH: `${folder}:${process.env['PATH']}` };
   const printed: string[] = [];
   for (const { script } of commands) {
     const { stdout } = await execa('sh', ['-c', script], { cwd: folder, env, reject: false, timeout: 240_000 });
@@ -36,7 +36,7 @@ async function runAll(commands: readonly ShownCommand[], folder: string, more: E
   return printed;
 }
 
-/** Runs commands that share a lab, in the order shown; gives what each printed to stdout. */
+/** Runs commands that share a lab, in order, and returns the stdout of each. */
 export async function runShown(commands: readonly ShownCommand[]): Promise<readonly string[]> {
   const [first] = commands;
   if (first === undefined) return [];
@@ -47,7 +47,7 @@ export async function runShown(commands: readonly ShownCommand[]): Promise<reado
     }
     if (!first.inLab) return await runAll(commands, folder, {});
     await using lab = await startLab({ nodes: 3, engine: 'native', contract: first.contract, faults: first.faults });
-    return await runAll(commands, folder, await inLab(lab, folder));
+    return await runAll(commands, folder, await prepareLabEnvironment(lab, folder));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -1,6 +1,6 @@
-/** A command that a page shows together with what it printed: `<!-- lab: OPTIONS -->`, a block `sh`, a block `text`. */
+/** A command that a page shows with its output, as `<!-- lab: OPTIONS -->` followed by an `sh` block and a `text` block. */
 export interface ShownCommand {
-  /** False: it starts a lab of its own. */
+  /** If false, the command starts its own lab. */
   readonly inLab: boolean;
   /** Faults of the lab that it runs in. */
   readonly faults: readonly string[];
@@ -27,15 +27,15 @@ export function shownCommands(page: string): readonly ShownCommand[] {
 
 /** The page with the outputs replaced, in order. */
 export function withOutputs(page: string, outputs: readonly string[]): string {
-  let at = 0;
+  let index = 0;
   return page.replace(SHOWN, (whole: string, _options: string, _script: string, output: string) => {
-    const made = outputs[at];
-    at += 1;
-    return made === undefined ? whole : whole.replace(`\`\`\`text\n${output}\n\`\`\``, () => `\`\`\`text\n${made}\n\`\`\``);
+    const replacement = outputs[index];
+    index += 1;
+    return replacement === undefined ? whole : whole.replace(`\`\`\`text\n${output}\n\`\`\``, () => `\`\`\`text\n${replacement}\n\`\`\``);
   });
 }
 
-/** What differs from run to run is taken out: numbers, and the spaces that make columns of them. */
+/** Masks what varies between runs: hashes, numbers and the spaces that align them. */
 export const inForm = (line: string): string =>
   line
     .replace(/[0-9a-f]{16,}/g, 'H')
@@ -43,7 +43,7 @@ export const inForm = (line: string): string =>
     .replace(/[ \t]+/g, ' ')
     .trim();
 
-/** The shown lines that a run did not print, in the order shown; `...` stands for lines that are left out. */
+/** Returns the shown lines that a run did not print in the order shown. `...` stands for omitted lines. */
 export function missingLines(shown: string, printed: string): readonly string[] {
   const lines = printed.split('\n').map(inForm);
   let from = 0;
@@ -51,9 +51,9 @@ export function missingLines(shown: string, printed: string): readonly string[] 
     .split('\n')
     .filter((line) => line.trim() !== '' && line.trim() !== '...')
     .filter((line) => {
-      const at = lines.indexOf(inForm(line), from);
-      if (at === -1) return true;
-      from = at + 1;
+      const index = lines.indexOf(inForm(line), from);
+      if (index === -1) return true;
+      from = index + 1;
       return false;
     });
 }

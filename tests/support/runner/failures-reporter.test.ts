@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** What the reporter keeps of a run over these files. */
+/** Runs Vitest on these files and returns the lines that the reporter saves. */
 async function keptOf(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
   const own = await mkdtemp(join(folder, 'run-'));
   for (const [name, text] of Object.entries(files)) await writeFile(join(own, name), text);
@@ -28,11 +28,11 @@ async function keptOf(files: Readonly<Record<string, string>>): Promise<readonly
   return z.array(z.string()).parse(JSON.parse(await readFile(kept, 'utf8')));
 }
 
-test('nothing is kept of a run in which nothing fails', async () => {
+test('saves nothing if no test fails', async () => {
   expect(await keptOf({ 'good.test.js': `test('holds', () => {});` })).toEqual([]);
 });
 
-test('a failed test is kept with its file, the difference and its line, and nothing of those that passed', async () => {
+test('saves a failed test with its file, diff and line, and omits passed tests', async () => {
   const lines = await keptOf({
     'bad.test.js': `test('holds', () => {});\ndescribe('sums', () => test('add up', () => expect({ sum: 3 }).toEqual({ sum: 4 })));`,
   });
@@ -42,7 +42,7 @@ test('a failed test is kept with its file, the difference and its line, and noth
   expect(lines.join('\n')).not.toMatch(/holds|node_modules/);
 });
 
-test('so are a hook, a file that cannot be loaded, and an error outside any test', async () => {
+test('saves a failed hook, a file that cannot be loaded, and an error outside any test', async () => {
   const lines = await keptOf({
     'hook.test.js': `describe('with a hook', () => { beforeAll(() => { throw new Error('no room'); }); test('never', () => {}); });`,
     'file.test.js': `throw new Error('not loaded');`,

@@ -13,7 +13,7 @@ const file = (name: string, seconds: number, tests: Readonly<Record<string, numb
   assertionResults: Object.entries(tests).map(([fullName, duration]) => ({ fullName, duration })),
 });
 
-it('names the files and tests of all phases that took longest, the longest first', async () => {
+it('lists the slowest files and tests of all phases, slowest first', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-test-'));
   try {
     const phases = {

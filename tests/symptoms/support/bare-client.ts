@@ -7,7 +7,7 @@ export interface Client {
   readonly token: string;
 }
 
-/** One chat as an app sends it: the status, and which upstream's answer came back. */
+/** Sends one chat as an app does. Returns the status, and in `said` the upstream that responded or else the body. */
 export async function chat(
   { url, token }: Client,
   path: string,
@@ -23,7 +23,7 @@ export async function chat(
   return { status: response.statusCode, said: /hello from ([\w-]+)/.exec(text)?.[1] ?? text };
 }
 
-/** The token of one of the lab's identities, by the variable that its cluster file names. */
+/** Returns the token of one of the lab's identities, by the name of its environment variable. */
 export function tokenIn(lab: Lab, variable: string): string {
   const value = lab.env[variable];
   if (value === undefined) throw new Error(`Failed to read ${variable}: the lab gives no such variable. Please look at its cluster file.`);

@@ -6,13 +6,13 @@ import type { RunningNode } from './cluster.js';
 
 export interface Said {
   readonly bearer?: Bearer;
-  /** Default: one that was never used. */
+  /** The default is a unique prompt. */
   readonly content?: unknown;
   readonly path?: string;
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
-/** Chats with a node. On `/api/v1` with a global token unless told otherwise. */
+/** Sends a chat to a node, by default to `/api/v1` with a global token. */
 export function say(node: RunningNode, model: string, { content, ...rest }: Said = {}): Promise<RecordedResponse> {
   return ask(node.url, chat('say', model, { content: content ?? `prompt ${randomUUID()}`, ...rest }), []);
 }
@@ -23,7 +23,7 @@ export const asRoot = { path: '/api/u/root1/chat/completions', bearer: 'user-adm
 export const read = (node: RunningNode, path: string, bearer: Bearer = 'global'): Promise<RecordedResponse> =>
   ask(node.url, get('read', path, bearer), []);
 
-/** The whole of an answer to something that got out of hand. */
+/** The complete response of a node to an unhandled exception. */
 export const internalError = { status: 500, contentType: 'text/plain; charset=utf-8', headers: {}, body: 'Internal Server Error' };
 
 export const detail = (status: number, text: string) => ({ status, json: { detail: text } });

@@ -3,7 +3,7 @@ import type { FakeAisbf } from '../../../../packages/fake-aisbf/src/index.js';
 export interface Chat {
   readonly content?: string;
   readonly stream?: boolean;
-  /** Default: the global one. */
+  /** The default is the global token. */
   readonly token?: string;
   readonly path?: string;
 }
@@ -23,5 +23,5 @@ export async function read(response: Promise<Response>): Promise<{ readonly stat
   return { status, ...rest };
 }
 
-/** The part of a completion that holds its text. */
+/** Returns the expected shape of a completion with this content. */
 export const saying = (content: unknown) => ({ status: 200, json: { choices: [{ message: { role: 'assistant', content } }] } });

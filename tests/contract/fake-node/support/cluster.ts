@@ -13,13 +13,13 @@ import { type FileOptions, writeFiles } from './files.js';
 import { seedSql } from './seed.js';
 import { startTestUpstream, type TestUpstream } from './upstream.js';
 
-/** An address that nobody listens at: port 9 needs privileges and is in nobody's use. */
+/** An address that refuses connections: port 9 needs privileges and is unused. */
 export const deadAddress = '127.0.0.1:9';
 
 export interface NodeOptions extends Pick<FileOptions, 'authEnabled' | 'aisbf' | 'cooldownSeconds'> {
-  /** Nodes of different names have homes of their own. */
+  /** Each name has its own home folder. */
   readonly name?: string;
-  /** Starts over the files that are there. */
+  /** If true, the node starts with the existing files in its home folder. */
   readonly keepHome?: boolean;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -33,12 +33,12 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-/** Stores, upstreams and as many fake nodes as a test starts; all of it real processes but for the upstreams. */
+/** Stores, upstreams and the fake nodes that a test starts. All except the upstreams are separate processes. */
 export interface TestCluster {
   readonly mysql: Mariadb;
   readonly redis: RedisServer;
   readonly upstreams: readonly [TestUpstream, TestUpstream, TestUpstream];
-  /** Starts a node over these stores. Its home is new. */
+  /** Starts a node that uses these stores, with a new home folder. */
   startNode(options?: NodeOptions): Promise<RunningNode>;
   /** Empties Redis and resets the upstreams' counters. */
   forget(): Promise<void>;
@@ -74,7 +74,7 @@ export async function startTestCluster(): Promise<TestCluster> {
         const stores = { mysql: { port: mysql.endpoint.port, database }, redisPort: redis.endpoint.port };
         await writeFiles({ home, upstreams: addresses, ...stores, ...files });
       }
-      // A port that is only looked for may be another's by the time the node listens.
+      // The port is held, because another process could otherwise take it before the node listens.
       const held = await holdPort();
       const url = `http://127.0.0.1:${held.port}`;
       starts += 1;

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** The recording cluster's configuration files, written down for the fake (see fixtures/recordings/README.md). */
+/** These are the configuration files of the recorded cluster, adapted for the fake node (see fixtures/recordings/README.md). */
 
 export interface FileOptions {
   readonly home: string;
@@ -10,7 +10,7 @@ export interface FileOptions {
   readonly mysql: { readonly port: number; readonly database: string };
   readonly redisPort: number;
   readonly authEnabled?: boolean;
-  /** Laid over the parts of aisbf.json. */
+  /** These values are merged into the sections of aisbf.json. */
   readonly aisbf?: Readonly<Record<string, object>>;
   readonly cooldownSeconds?: number;
 }
@@ -43,9 +43,9 @@ export function providerFile({ upstreams, cooldownSeconds }: Pick<FileOptions, '
   };
 }
 
-type Part = readonly [provider: string, model: string, weight: number];
+type RotationMember = readonly [provider: string, model: string, weight: number];
 
-const rotation = (name: string, parts: readonly Part[], more: object = {}) => ({
+const rotation = (name: string, parts: readonly RotationMember[], more: object = {}) => ({
   model_name: name,
   ...more,
   providers: parts.map(([provider_id, model, weight]) => ({ provider_id, models: [{ name: model, weight }] })),

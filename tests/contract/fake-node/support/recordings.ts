@@ -22,7 +22,7 @@ const recording = z.object({
 
 const root = new URL('../../../../fixtures/recordings/', import.meta.url);
 
-/** Each folder of recordings, `aisbf-VERSION`, and its topics. */
+/** Returns each folder of recordings, `aisbf-VERSION`, with its topics. */
 export const recordedReleases = (): readonly { readonly folder: string; readonly release: string; readonly topics: readonly string[] }[] =>
   readdirSync(root).flatMap((folder) => {
     const [, release] = /^aisbf-(\d+\.\d+\.\d+)/.exec(folder) ?? [];
@@ -31,7 +31,7 @@ export const recordedReleases = (): readonly { readonly folder: string; readonly
     return [{ folder, release, topics: topics.sort() }];
   });
 
-/** What a released node answered, by topic. */
+/** Reads the recorded requests and responses of one topic of a release. */
 export function readRecordings(release: string, topic: string): readonly z.infer<typeof recording>[] {
   const file = new URL(`${release}/${topic}.json`, root);
   return z.array(recording).parse(JSON.parse(readFileSync(file, 'utf8')));

@@ -1,4 +1,4 @@
-/** Users, tokens and users' configuration of the recording cluster, as statements. @param dead an address that nobody listens at. */
+/** Returns the SQL for the users, tokens and user configuration of the recorded cluster. `dead` is an address that refuses connections. */
 export function seedSql(first: string, second: string, dead: string): string {
   const users = [
     ['alice', 'user', 'NULL', 1],

@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { z } from 'zod';
 
-/** An upstream like the recording cluster's: Ollama and OpenAI chat on one port, steered by the model's name (`fail500`, `cut`). */
+/**
+ * An upstream like that of the recorded cluster. It serves Ollama and OpenAI chats on one port, and the model name selects its behaviour
+ * (`fail500`, `cut`).
+ */
 export interface TestUpstream {
   readonly address: string;
   /** Requests for completions since the last reset. */
   count(): number;
-  /** What arrived last, path first. */
+  /** Returns the path and body of the last request. */
   last(): string;
   /** Holds completions back until the result is disposed. */
   hold(): Disposable;
@@ -33,7 +36,7 @@ function generate(response: ServerResponse, model: string, text: string): void {
 }
 
 function stream(response: ServerResponse, id: string, model: string, text: string): void {
-  // As the recording cluster's: the end of the connection is the end of the answer.
+  // As in the recorded cluster, closing the connection ends the response.
   response.writeHead(200, { 'content-type': 'text/event-stream', connection: 'close' });
   const words = text.split(' ').map((word) => `${word} `);
   const chunk = (delta: object, finish: string | null): string =>
@@ -67,7 +70,7 @@ function modelsOf(path: string, name: string): object {
 }
 
 export async function startTestUpstream(name: string): Promise<TestUpstream> {
-  let n = 0;
+  let completionCount = 0;
   let last = '';
   let held: Promise<unknown> | undefined;
   const server = createServer(async (request, response) => {
@@ -76,22 +79,26 @@ export async function startTestUpstream(name: string): Promise<TestUpstream> {
     const raw = await read(request);
     last = `${path} ${raw}`;
     const { model, stream: streamed, prompt } = bodySchema.parse(JSON.parse(raw));
-    n += 1;
+    completionCount += 1;
     if (held !== undefined) await held;
     const ollama = path.endsWith('/api/generate');
     const fail = /^fail(\d{3})$/.exec(model)?.[1];
     if (fail !== undefined) {
       const message = `${name} forced ${fail}`;
-      // Ollama's is told to the next request, the SDK waits for it: so the latter is short.
+      // A node applies Ollama's Retry-After to its next request, but the SDK waits for it, so the SDK gets a short one.
       const headers: Record<string, string> = fail === '429' ? { 'retry-after': ollama ? '7' : '1' } : {};
       return json(response, Number(fail), { error: { message, type: 'stub', code: Number(fail) } }, headers);
     }
     if (ollama) {
       const selecting = prompt.includes('aisbf_autoselect_list');
-      return generate(response, model, selecting ? '<aisbf_model_autoselection>rr</aisbf_model_autoselection>' : `${name} n=${n}`);
+      return generate(
+        response,
+        model,
+        selecting ? '<aisbf_model_autoselection>rr</aisbf_model_autoselection>' : `${name} n=${completionCount}`,
+      );
     }
-    const text = `hello from ${name} n=${n} model=${model}`;
-    return (streamed ? stream : complete)(response, `chatcmpl-${name}-${n}`, model, text);
+    const text = `hello from ${name} n=${completionCount} model=${model}`;
+    return (streamed ? stream : complete)(response, `chatcmpl-${name}-${completionCount}`, model, text);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -99,7 +106,7 @@ export async function startTestUpstream(name: string): Promise<TestUpstream> {
   if (address === null || typeof address === 'string') throw new Error('the test upstream has no port');
   return {
     address: `127.0.0.1:${address.port}`,
-    count: () => n,
+    count: () => completionCount,
     last: () => last,
     hold: () => {
       const release = new AbortController();
@@ -107,7 +114,7 @@ export async function startTestUpstream(name: string): Promise<TestUpstream> {
       return { [Symbol.dispose]: () => release.abort() };
     },
     reset: () => {
-      n = 0;
+      completionCount = 0;
       last = '';
     },
     close: async () => {
