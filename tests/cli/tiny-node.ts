@@ -118,7 +118,12 @@ export async function startTinyNode(options: TinyNodeOptions = {}): Promise<Tiny
 
 /** Returns the text of a cluster file for these nodes. The token comes from `$TINY_TOKEN`. */
 export function tinyClusterFile(nodes: readonly TinyNode[], identity = true): string {
-  const lines = ['name: tiny', 'contract: aisbf-0.99', 'nodes:', ...nodes.map(({ url }, index) => `  - { id: n${index + 1}, url: "${url}" }`)];
+  const lines = [
+    'name: tiny',
+    'contract: aisbf-0.99',
+    'nodes:',
+    ...nodes.map(({ url }, index) => `  - { id: n${index + 1}, url: "${url}" }`),
+  ];
   if (identity) lines.push('identities:', `  - { id: ops, kind: global, token: "\${TINY_TOKEN}" }`);
   return `${lines.join('\n')}\n`;
 }

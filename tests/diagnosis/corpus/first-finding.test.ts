@@ -10,11 +10,14 @@ const packs = readPacks(join(import.meta.dirname, '../../../fixtures/corpus'));
 const all = chooseRecords(packs, { patterns: [], fifth: false });
 const named = (name: string) => firstWordOf(all.find((one) => one.name === name) ?? expect.fail(`the corpus has no ${name}`));
 
-test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only'])('%s is reported in the first fifth of its run', (name) => {
-  const { firstMs, endMs, takenBack } = named(name);
-  expect(firstMs).toBeLessThan(endMs / 5);
-  expect(takenBack).toEqual([]);
-});
+test.each(['node-on-sqlite@aisbf-2', 'token-scope-mcp@alice', 'mysql-read-only'])(
+  '%s is reported in the first fifth of its run',
+  (name) => {
+    const { firstMs, endMs, takenBack } = named(name);
+    expect(firstMs).toBeLessThan(endMs / 5);
+    expect(takenBack).toEqual([]);
+  },
+);
 
 test.each([
   'redis-evicts',

@@ -28,7 +28,12 @@ const affectsCache = ({ fault }: FaultCase): boolean => /cache|prefix|redis|ttl/
 const affectsChats = ({ fault }: FaultCase): boolean => ['provider', 'route', 'node/provider'].includes(fault.at);
 
 /** These faults show only in listings and streams that need a global identity. */
-const NEED_GLOBAL_IDENTITY: readonly string[] = ['node-other-upstream', 'node-other-weights', 'node-other-version', 'balancer-buffers-streams'];
+const NEED_GLOBAL_IDENTITY: readonly string[] = [
+  'node-other-upstream',
+  'node-other-weights',
+  'node-other-version',
+  'balancer-buffers-streams',
+];
 /** These faults show only with two concurrent identities. */
 const NEED_TWO_IDENTITIES: readonly string[] = ['node-mixes-answers'];
 
@@ -70,7 +75,8 @@ const masks: readonly Mask[] = [
   {
     by: ['mysql-down', 'mysql-hangs', 'all-nodes-fell-back', 'schema-visible-twice'],
     why: 'no node knows a user or uses the database',
-    hides: (masked) => affectsUsers(masked) || affectsDatabase(masked) || affectsChats(masked) || NEED_TWO_IDENTITIES.includes(masked.fault.id),
+    hides: (masked) =>
+      affectsUsers(masked) || affectsDatabase(masked) || affectsChats(masked) || NEED_TWO_IDENTITIES.includes(masked.fault.id),
   },
   {
     by: ['provider-down', 'provider-rate-limits', 'provider-garbles', 'provider-slow', 'provider-down-covered'],

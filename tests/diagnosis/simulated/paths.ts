@@ -36,7 +36,12 @@ const NOISE = 0.02;
 const nameOf = ({ factor, level }: Component): string => `${factor} ${level}`;
 
 /** Draws broken components so that none hides another: each has a probe that the other does not affect. */
-function drawBroken(random: Random, parts: readonly Component[], paths: readonly (readonly Component[])[], count: number): readonly Component[] {
+function drawBroken(
+  random: Random,
+  parts: readonly Component[],
+  paths: readonly (readonly Component[])[],
+  count: number,
+): readonly Component[] {
   const supports = (one: Component): readonly boolean[] => paths.map((path) => path.some((met) => nameOf(met) === nameOf(one)));
   for (;;) {
     const drawn = shuffled(random, parts).slice(0, count);

@@ -34,7 +34,8 @@ function periodsIn(failed: readonly boolean[]): readonly Period[] {
       const inside = Math.ceil((all - first) / length);
       const failuresInside = failed.filter((hasFailed, index) => hasFailed && index % length === first).length;
       if (inside < MIN_IN_PERIOD || failuresInside < inside * MIN_RATE || failuresInside * all <= failures * inside) continue;
-      const gain = logLikelihood(failuresInside, inside) + logLikelihood(failures - failuresInside, all - inside) - logLikelihood(failures, all);
+      const gain =
+        logLikelihood(failuresInside, inside) + logLikelihood(failures - failuresInside, all - inside) - logLikelihood(failures, all);
       found.push({ length, first, gain });
     }
   }

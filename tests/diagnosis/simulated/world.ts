@@ -46,7 +46,8 @@ function canBeFound(causes: readonly HiddenCause[], outcomes: readonly Outcome[]
     if (!support.includes(true) || !support.includes(false)) return false;
     if (kind === 'pair' && cause.some((half) => isSame(supportOf([half], outcomes), support))) return false;
     return causes.every(
-      ({ kind: other }, otherIndex) => otherIndex === index || kind === 'every' || other === 'every' || !isWithin(support, supports[otherIndex] ?? []),
+      ({ kind: other }, otherIndex) =>
+        otherIndex === index || kind === 'every' || other === 'every' || !isWithin(support, supports[otherIndex] ?? []),
     );
   });
 }
