@@ -11,7 +11,7 @@ import {
   unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import type { Json, ProbeCode } from '../../../model/test-result.js';
+import type { Json } from '../../../model/test-result.js';
 import { isProviderCode } from '../../facts/controls.js';
 import { countedFactors, levelsOf } from '../../facts/factors.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
