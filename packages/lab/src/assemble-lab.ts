@@ -18,6 +18,7 @@ import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 
+/** The components that an engine has started for one lab. */
 export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly engine: EngineName;
   readonly plan: LabPlan;
@@ -29,9 +30,9 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly nodes: readonly LabNode[];
   readonly staging: LabNode;
   readonly balancer: LabBalancer;
-  /** What lives in this process besides the nodes' wires. */
+  /** Servers that run in this process, apart from the nodes' TCP proxies. They are closed when the lab stops. */
   readonly closing: readonly { close(): Promise<void> }[];
-  /** After that, before the warden ends what is left. */
+  /** Runs after those servers are closed, and before the watchdog kills the remaining processes. */
   readonly ending?: () => Promise<void>;
   readonly docker?: DockerHandles;
 }
@@ -46,24 +47,25 @@ function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts)
   };
 }
 
-/** Puts the parts together; the nodes do not run yet. */
+/** Builds the public `Lab` object from the components that an engine has started. The nodes do not run yet. */
 export function assembleLab(parts: LabParts): RunningLab {
   const { plan, warden, nodes, staging } = parts;
   const addresses = addressesOf(parts);
   const cluster = createEdits(clusterDocument(plan.spec, addresses));
   const everyNode = [...nodes, staging];
-  const seconds: SecondMysql[] = [];
+  const extraDatabases: SecondMysql[] = [];
   const startFaults: TargetedFault[] = [];
   const expected: Expected[] = [];
   let stopped: Promise<void> | undefined;
 
   async function stop(): Promise<void> {
     const reverted = await Promise.allSettled([injector.close()]);
-    // Wires live in this process, the rest in others: both end, whatever the one or the other says.
-    const ended = await Promise.allSettled([...everyNode, ...seconds.map(({ wire }) => wire), ...parts.closing].map((one) => one.close()));
+    // The proxies run in this process and the rest in child processes. Both are stopped, even if one of them fails.
+    const servers = [...everyNode, ...extraDatabases.map(({ wire }) => wire), ...parts.closing];
+    const closed = await Promise.allSettled(servers.map((server) => server.close()));
     await parts.ending?.();
     await warden.release();
-    const failed = [...reverted, ...ended].find((one) => one.status === 'rejected');
+    const failed = [...reverted, ...closed].find((result) => result.status === 'rejected');
     if (failed !== undefined)
       throw new Error('Failed to stop the lab cleanly: a fault or a connection did not end. Please report this.', { cause: failed.reason });
   }
@@ -74,7 +76,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     tables: parts.tables,
     async secondMysql(node, name) {
       const second = await parts.secondMysql(node, name);
-      seconds.push(second);
+      extraDatabases.push(second);
       return second;
     },
     ...omitUndefined({ docker: parts.docker }),

@@ -2,13 +2,16 @@ import type { LabNode } from './lab-parts.js';
 import type { BalancerUpstream } from './net/balancer.js';
 import type { LabSpec } from './spec/spec.js';
 
-/** Names the upstream that answered; its value is the node's id in the cluster file. */
+/** The response header in which the balancer names the node that responded, by its id in the cluster file. */
 export const UPSTREAM_HEADER = 'x-aisbf-upstream';
 
-/** The nodes as the balancer reaches them, each through its own wire at `host`; in the order of a disguised lab where it has one. */
-export function balancerUpstreams({ order, nodes: canonical }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
-  const behind = nodes.map(({ spec: { name }, wires }) => ({ name, endpoint: { host, port: wires.balancer.port } }));
-  if (order === undefined) return behind;
-  const names = order.nodes.map((id) => canonical.find((node) => node.id === id)?.name);
-  return behind.toSorted((left, right) => names.indexOf(left.name) - names.indexOf(right.name));
+/**
+ * Lists the balancer's upstreams: for each node, the TCP proxy at `host` through which the balancer reaches it.
+ * A lab with a shuffled order lists them in that order.
+ */
+export function balancerUpstreams({ order, nodes: specNodes }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
+  const upstreams = nodes.map(({ spec: { name }, wires }) => ({ name, endpoint: { host, port: wires.balancer.port } }));
+  if (order === undefined) return upstreams;
+  const names = order.nodes.map((id) => specNodes.find((node) => node.id === id)?.name);
+  return upstreams.toSorted((left, right) => names.indexOf(left.name) - names.indexOf(right.name));
 }

@@ -8,7 +8,7 @@ export function didYouMean(given: string, known: readonly string[]): string {
 
 /**
  * Returns the item that a user named.
- * @param kind what the items are, for the message
+ * @param kind the word for an item in the error message, such as `node`
  * @throws LabUsageError that names the nearest id and lists all of them
  */
 export function chooseById<T extends { readonly id: string }>(kind: string, id: string, items: readonly T[]): T {

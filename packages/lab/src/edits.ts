@@ -1,25 +1,26 @@
 /**
- * Edits that faults lay over something, each under a key of its own: taken back in any order, so that faults compose and heal exactly.
+ * A value with a stack of named edits. Each fault adds its edit under its own key and can remove it in any order, so faults can be
+ * combined and reverted exactly.
  */
 export interface Edits<T> {
-  /** A later edit sees the result of the earlier ones. */
+  /** Adds or replaces an edit. It receives the result of the earlier edits. */
   put(key: string, edit: (value: T) => T): void;
   drop(key: string): void;
-  /** What is in force now. */
+  /** Returns the value with all edits applied. */
   current(): T;
 }
 
-/** Edits over a base value; `changed` is told whenever the outcome may have changed. */
-export function createEdits<T>(base: T, changed: (value: T) => void = () => undefined): Edits<T> {
+/** Creates an empty stack of edits on a base value. `onChange` is called whenever the result may have changed. */
+export function createEdits<T>(base: T, onChange: (value: T) => void = () => undefined): Edits<T> {
   const edits = new Map<string, (value: T) => T>();
   const current = (): T => [...edits.values()].reduce((value, edit) => edit(value), base);
   return {
     put(key, edit) {
       edits.set(key, edit);
-      changed(current());
+      onChange(current());
     },
     drop(key) {
-      if (edits.delete(key)) changed(current());
+      if (edits.delete(key)) onChange(current());
     },
     current,
   };

@@ -4,39 +4,40 @@ import type { ContainerChoices, EngineName, Undeclared } from './lab-options.js'
 import type { NodeKind } from './nodes/node-kind.js';
 import type { LabSpec } from './spec/spec.js';
 
-/** How the native engine starts a store. */
+/** The program and arguments with which the native engine starts MySQL or Redis. */
 export interface StoreServer {
-  /** The path of the server; undefined: this machine's own. */
+  /** The path of the server program. If undefined, the installed one is used. */
   readonly program: string | undefined;
   readonly args: readonly string[];
 }
 
-/** What an engine is to bring about. */
+/** Describes the lab that an engine should start. */
 export interface LabPlan {
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly nodeKind: NodeKind;
-  /** Left out: the balancer names no upstream. */
+  /** The response header in which the balancer names the upstream. By default it sends none. */
   readonly upstreamHeader?: string;
   readonly containers?: ContainerChoices;
   readonly mysql?: StoreServer;
   readonly redis?: StoreServer;
-  /** What its cluster file does not declare. */
+  /** The components to omit from the lab's cluster file. */
   readonly undeclared?: readonly Undeclared[];
 }
 
-/** A lab whose stores, wires, upstreams and balancer stand; its nodes are started by whoever started it, once faults are prepared. */
+/** A lab whose stores, proxies, providers and balancer are running. The caller starts its nodes after preparing the faults. */
 export interface RunningLab extends Lab {
+  /** Registers the faults that the lab starts with. */
   place(faults: readonly TargetedFault[]): void;
 }
 
-/** A way to run a lab on this machine. */
+/** Runs a lab on this machine, either as local processes or in containers. */
 export interface Engine {
   readonly name: EngineName;
-  /** True, or why it cannot be used here and what to install. */
+  /** Returns true, or the reason why the engine cannot be used here and what to install. */
   available(choices?: ContainerChoices): Promise<true | string>;
-  /** Its name, and the versions of what it runs where these are not this machine's own. */
+  /** Returns the engine's name, with the versions of its images if it uses any. */
   describe(choices?: ContainerChoices): Promise<string>;
-  /** Everything but the nodes' processes. What was started is gone again when it rejects. */
+  /** Starts everything but the nodes' processes. If it fails, it first stops whatever it has started. */
   start(plan: LabPlan): Promise<RunningLab>;
 }

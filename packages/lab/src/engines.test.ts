@@ -14,20 +14,20 @@ const noNative = engine('native', 'mariadbd not found. Please run: apt-get insta
 const chosen = async (wanted: Engine['name'] | 'auto', ...engines: readonly Engine[]) =>
   (await chooseEngine(wanted, undefined, engines)).name;
 
-describe('the engine of a lab', () => {
-  it('is the first that can be used, where none is named', async () => {
+describe('chooseEngine', () => {
+  it('picks the first available engine for auto', async () => {
     expect(await chosen('auto', engine('docker', true), engine('native', true))).toBe('docker');
     expect(await chosen('auto', noDocker, engine('native', true))).toBe('native');
   });
 
-  it('is the one that is named, or none', async () => {
+  it('picks the named engine and never falls back to another', async () => {
     expect(await chosen('native', engine('docker', true), engine('native', true))).toBe('native');
     await expect(chosen('docker', noDocker, engine('native', true))).rejects.toThrow(
       /no engine can be used here\.\n {2}docker: no container engine responds\. Please start Docker\.$/,
     );
   });
 
-  it('where none can be used, the error names each and its reason', async () => {
+  it('lists each engine and its reason if none is available', async () => {
     await expect(chosen('auto', noDocker, noNative)).rejects.toThrow(
       'Failed to start the lab: no engine can be used here.\n' +
         '  docker: no container engine responds. Please start Docker.\n' +

@@ -4,12 +4,12 @@ import { LabNotStarted } from './errors.js';
 import type { ContainerChoices, EngineName } from './lab-options.js';
 import { nativeEngine } from './native/native-engine.js';
 
-/** In the order in which `auto` tries them. */
+/** The engines that can run a lab, in the order in which `auto` tries them. */
 export const allEngines: readonly Engine[] = [dockerEngine, nativeEngine];
 
 /**
- * The engine of that name, or for `auto` the first that can be used here.
- * @throws LabNotStarted naming each engine that was tried, why it was refused and what to install.
+ * Returns the named engine or, for `auto`, the first one that is available on this machine.
+ * @throws LabNotStarted that lists each engine that was tried, why it is unavailable and what to install
  */
 export async function chooseEngine(
   wanted: EngineName | 'auto',
@@ -17,11 +17,11 @@ export async function chooseEngine(
   engines: readonly Engine[] = allEngines,
 ): Promise<Engine> {
   const tried = engines.filter(({ name }) => wanted === 'auto' || name === wanted);
-  const refused: string[] = [];
+  const reasons: string[] = [];
   for (const engine of tried) {
     const available = await engine.available(containers);
     if (available === true) return engine;
-    refused.push(`${engine.name}: ${available}.`);
+    reasons.push(`${engine.name}: ${available}.`);
   }
-  throw new LabNotStarted(`Failed to start the lab: no engine can be used here.\n${refused.map((line) => `  ${line}`).join('\n')}`);
+  throw new LabNotStarted(`Failed to start the lab: no engine can be used here.\n${reasons.map((line) => `  ${line}`).join('\n')}`);
 }

@@ -1,10 +1,10 @@
-/** A person asked for something no lab has: an unknown fault, or a place where it cannot stand. */
+/** The user's request is invalid: for example, it names an unknown fault or a target that the fault cannot have. */
 export class LabUsageError extends Error {
   override readonly name = 'LabUsageError';
   readonly exitCode = 64;
 }
 
-/** The lab did not come to stand, or a fault in it is not in force. */
+/** The lab failed to start, or one of its faults did not take effect. */
 export class LabNotStarted extends Error {
   override readonly name = 'LabNotStarted';
   readonly exitCode = 70;

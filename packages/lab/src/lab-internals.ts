@@ -11,7 +11,7 @@ import type { ProviderSettings } from './upstreams/provider-settings.js';
 export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
-  /** Ends the processes that a fault starts. Its `dir` is the lab's temporary folder. */
+  /** The watchdog, which kills the processes that a fault starts when the lab stops. Its `dir` is the lab's temporary folder. */
   readonly warden: Warden;
   /** The SQL that creates the tables which nodes of this kind need. */
   readonly tables: string;
@@ -21,7 +21,7 @@ export interface LabInternals {
   readonly docker?: DockerHandles;
   /** The cluster file as data. Faults edit it to change the addresses and credentials that clients use. */
   readonly cluster: Edits<ClusterDocument>;
-  /** Saves and restores what the providers were told to do. */
+  /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];

@@ -6,65 +6,70 @@ export type EngineName = 'native' | 'docker';
 export type NodeKindName = 'fake' | 'real';
 export type LabContract = 'aisbf-0.99' | 'playbook';
 
-/** `--fault ID[:PLACE]`. */
+/** A fault and its target, as in `--fault ID[:TARGET]`. */
 export interface FaultRequest {
   readonly id: string;
+  /** The target, such as the node `aisbf-2`. */
   readonly place?: string;
 }
 
-/** What a lab in containers is made of. */
+/** The programs and images of a lab that runs in containers. */
 export interface ContainerChoices {
-  /** Left out: MySQL, or MariaDB where there is no image of MySQL. */
+  /** The default is MySQL, or MariaDB if only that image is present. */
   readonly database?: 'mysql' | 'mariadb';
   readonly cache?: 'redis' | 'valkey';
-  /** Default nginx. */
+  /** The default is nginx. */
   readonly balancer?: 'nginx' | 'haproxy';
-  /** What nodes run from: Node.js for fake ones, Python for released ones. Default: what their kind needs. */
+  /** The image of the nodes: `node` (Node.js) for fake nodes, `aisbf` (Python) for released ones. The default follows `nodeKind`. */
   readonly node?: 'node' | 'aisbf';
-  /** By role; before the variables `AISBF_CHECK_IMAGE_ROLE` and the defaults. */
+  /** An image for each role. It overrides the variable `AISBF_CHECK_IMAGE_<ROLE>` and the default. */
   readonly images?: Readonly<Partial<Record<'mysql' | 'mariadb' | 'redis' | 'valkey' | 'nginx' | 'haproxy' | 'node' | 'aisbf', string>>>;
 }
 
-/** Parts that the cluster file of a lab may lack, though the lab has them. */
+/** A component that the lab runs but can omit from its cluster file. */
 export type Undeclared = 'entry' | 'mysql' | 'redis' | 'neighbours';
 
-/** A cluster of another shape than the lab's own. */
+/** A custom cluster to run instead of the default one. */
 export interface LabShape {
   readonly spec: LabSpec;
   readonly undeclared?: readonly Undeclared[];
 }
 
 export interface LabOptions {
-  /** Left out: the lab's own cluster, as `docs/faults.md` describes it, of so many nodes, of that contract and release. */
+  /** A custom cluster. By default the lab runs the cluster of `docs/faults.md`, with the given `nodes`, `contract` and `release`. */
   readonly shape?: LabShape;
   /** The number of nodes, named `aisbf-1` to `aisbf-N`. The default is 3. */
   readonly nodes?: number;
   /** Local processes or containers. The default, `auto`, uses containers where Docker is available. */
   readonly engine?: EngineName | 'auto';
-  /** Of the docker engine only. */
+  /** The programs and images to use. It needs the docker engine. */
   readonly containers?: ContainerChoices;
   /** `fake` (the default), or `real` for released AISBF, which `aisbf-check lab --install` installs. */
   readonly nodeKind?: NodeKindName;
+  /** Whether the nodes behave as released (`aisbf-0.99`, the default) or as documented (`playbook`). */
   readonly contract?: LabContract;
-  /** Release of AISBF that the nodes are, or behave like. Default: the one that `releases/` marks. */
+  /** The AISBF release that the nodes run or imitate. The default is the one marked in `releases/`. */
   readonly release?: string;
-  /** Nodes of a release that cannot open MySQL: true repairs that in memory. Default: as shipped. */
+  /** Patches, in memory, a release that cannot connect to MySQL. By default the release runs as shipped. */
   readonly repair?: boolean;
-  /** Only these identities, by canonical id; routes that none of them uses go with the others. Default: all. */
+  /** Keeps only the identities with these ids, and drops the routes that none of them uses. By default all are kept. */
   readonly identities?: readonly string[];
-  /** Only these routes, by canonical id. Default: all. */
+  /** Keeps only the routes with these ids. By default all are kept. */
   readonly routes?: readonly string[];
   /** Faults that are in force from the start, as `ID` or `ID:TARGET`. `lab.inject` adds faults later, and checks their ids at compile time. */
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
-  /** What the fake providers answer (`docs/lab.md`). `lab.upstreams.script` changes it later. */
+  /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
-  /** A legitimate difference from the usual cluster (`docs/variations.md`). A seed draws its values; without one each is the middle of its range. */
+  /**
+   * A healthy deviation from the default cluster (`docs/variations.md`). A seed picks its values at random. Without a seed, each value
+   * is the middle of its range.
+   */
   readonly variation?: string | { readonly id: string; readonly seed: number };
-  /** False: the balancer does not name the upstream in a header. */
+  /** Set it to false for a balancer that does not name the upstream in a response header. */
   readonly upstreamHeader?: boolean;
   /**
-   * Renames nodes, identities, routes (canonical id -> new id) and shuffles their order by a seed, to show that nothing hangs on names.
-   * Faults are then placed by canonical id.
+   * Gives nodes, identities and routes random names and a random order, to show that no result depends on them.
+   * Fault targets still use the original ids.
    */
   readonly disguise?: { readonly seed: number };
   /** Receives progress messages. By default the lab is silent. */

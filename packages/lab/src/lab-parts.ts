@@ -8,68 +8,76 @@ import type { StartedWire } from './net/wire.js';
 import type { SpecNode } from './spec/spec.js';
 import type { Mariadb } from './stores/mariadb.js';
 
-/** One node: its files, its process, its wires. */
+/** An AISBF node of the lab, with its files, its process and its network links. */
 export interface LabNode {
   readonly spec: SpecNode;
-  /** The node's HOME. */
+  /** The node's home directory. */
   readonly home: string;
-  /** Its own port, past every wire. */
+  /** The address on which the node itself listens. It bypasses every proxy. */
   readonly own: Endpoint;
-  /** As the cluster file names it, through the client's wire. */
+  /** The node's URL in the cluster file. It leads through `wires.client`. */
   readonly url: string;
+  /** A TCP proxy for each of the node's links. Faults use them to delay or break one link. */
   readonly wires: {
     readonly client: StartedWire;
     readonly balancer: StartedWire;
     readonly mysql: StartedWire;
     readonly redis: StartedWire;
   };
+  /** The HTTP forward proxy through which the node reaches the providers. */
   readonly egress: Egress;
-  /** What it starts with. Takes effect at the next start. */
+  /** The node's configuration. An edit takes effect at the next start. */
   readonly setup: Edits<NodeSetup>;
-  /** Writes its files, starts its process and waits until `GET /` answers. */
+  /** Writes the node's files, starts its process and waits until `GET /` succeeds. */
   start(): Promise<void>;
   stop(): Promise<void>;
   kill(): Promise<void>;
   restart(): Promise<void>;
   running(): boolean;
+  /** Suspends the process until {@link thaw} is called. */
   freeze(): void | Promise<void>;
   thaw(): void | Promise<void>;
-  /** The end of its log. */
+  /** Returns the last lines of the node's log. */
   log(): string;
   /**
-   * Starts another process of the same node, set up like it but for that change, on a port of its own. Of the native engine only; it ends with
-   * the lab.
+   * Starts a second process of this node on another port, with a changed configuration. It stops with the lab.
+   * Only the native engine supports it.
    */
   startWorker?(change: (setup: NodeSetup) => NodeSetup): Promise<NodeWorker>;
-  /** Closes its wires and gives its port back; for the end of the lab, which ends the process too. */
+  /** Closes the node's proxies and releases its port. The lab calls it when it stops, and kills the process separately. */
   close(): Promise<void>;
 }
 
 /** One of several processes behind a node's address. */
 export interface NodeWorker {
+  /** The address on which this process listens. */
   readonly own: Endpoint;
   stop(): Promise<void>;
 }
 
+/** The load balancer in front of the lab's nodes. */
 export interface LabBalancer {
-  /** Without a trailing slash. */
+  /** The base URL, without a trailing slash. */
   readonly url: string;
-  /** Takes effect at once. */
+  /** The list of upstreams. An edit takes effect at once. */
   readonly upstreams: Edits<readonly BalancerUpstream[]>;
-  /** True (the default): requests lose this header on their way. */
+  /** Removes this header from every request. Pass `false` to keep it again. */
   dropRequestHeader(name: string, on?: boolean): void;
-  /** True: answers are held until they are complete. */
+  /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Handles every request before the balancing does; undefined: nothing does. Of the native engine only. */
+  /** Installs a middleware that sees every request first, or removes it with `undefined`. Only the native engine supports it. */
   interpose(hop: Hop | undefined): void;
-  /** Nodes that do not answer this path, asked without a token, get nothing; undefined: no such checks. Of the native engine only. */
+  /**
+   * Starts health checks of this path, or stops them with `undefined`. They carry no token, and a node that fails them gets no traffic.
+   * Only the native engine supports it.
+   */
   checkHealth(path: string | undefined): Promise<void>;
 }
 
-/** A database server besides the lab's own. */
+/** An additional database server, which one node can reach. */
 export interface SecondMysql {
   readonly server: Mariadb;
-  /** The node's, listening on the same address as its wire to the lab's own. */
+  /** The node's TCP proxy to this server. It listens on the same host as the node's proxy to the shared database. */
   readonly wire: StartedWire;
   close(): Promise<void>;
 }

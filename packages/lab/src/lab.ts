@@ -12,16 +12,18 @@ import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { Upstreams } from './upstreams/start-upstreams.js';
 
+/** The result of testing whether a fault has taken effect. */
 export interface Proof {
   readonly inForce: boolean;
-  /** What was seen from outside, for a person. */
+  /** A description of what was observed from outside. */
   readonly seen: string;
 }
 
-/** What must be found; read by the scenario tests only, never by the checker. */
+/** The finding that a fault should cause. Only tests and the score read it; the checker never does. */
 export interface Expected {
   readonly symptom: string | null;
   readonly layer: string;
+  /** The suspects, each as a kind (`factor`, such as `node`) and an id (`level`, such as `aisbf-2`). */
   readonly culprits: readonly { readonly factor: string; readonly level: string }[];
   readonly fix: string;
   readonly exitCode: 0 | 1;
@@ -120,25 +122,25 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   readonly internals: LabInternals;
 }
 
-/** A fault at a place of a lab. */
+/** A fault that is bound to one target in one lab. */
 export interface TargetedFault {
   readonly id: string;
-  /** Canonical; null where a fault has no place. */
+  /** The target's original id, even in a lab with random names. It is null for a fault that takes no target. */
   readonly place: string | null;
-  /** The values of this injection where the fault has ranges. */
+  /** The values chosen for this injection, if the fault has ranges. */
   readonly drawn: Drawn;
   readonly expected: Expected;
-  /** What must be there before the nodes it concerns start. */
+  /** Runs the part of the injection that must happen before the affected nodes start. */
   prepare(): Promise<void>;
-  /** What can only be done once they are up. */
+  /** Runs the part of the injection that needs the nodes to be running. */
   finish(): Promise<void>;
-  /** Both on a lab that stands: the nodes concerned are restarted in between. */
+  /** Runs `prepare` and `finish` on a running lab, and restarts the affected nodes in between. */
   inject(): Promise<void>;
-  /** Whether it is in force, as seen from outside by other means than any check. */
+  /** Tests from outside whether the fault is in force, without using any check. */
   prove(): Promise<Proof>;
   revert(): Promise<void>;
   /** @deprecated Use {@link revert}. */
   heal(): Promise<void>;
-  /** Canonical ids of the nodes that are not as they should be, so that they cannot be proven ready. */
+  /** The ids of the nodes that the fault breaks. The lab skips their readiness test. */
   readonly touches: readonly string[];
 }

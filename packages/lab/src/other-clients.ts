@@ -3,13 +3,13 @@ import type { Lab } from './lab.js';
 import { type Reply, send } from './send.js';
 import type { SpecIdentity, SpecRoute } from './spec/spec.js';
 
-/** Applications repeat some prompts, which nodes then have in their cache. */
-const PROMPTS = 20;
-/** Of so many requests one lists models, and one is a stream. */
+/** Prompts repeat, as they do in real applications, so some responses come from the cache. */
+const DISTINCT_PROMPTS = 20;
+/** Every 4th request lists the models, and every 5th is a stream. */
 const LISTS_EVERY = 4;
 const STREAMS_EVERY = 5;
-/** A cluster that does not keep up gets no more than this at once. */
-const MAX_UNDER_WAY = 16;
+/** Further requests are dropped while a slow cluster has this many in flight. */
+const MAX_REQUESTS_IN_FLIGHT = 16;
 
 interface Call {
   readonly identity: SpecIdentity;
@@ -21,42 +21,43 @@ const callsOf = ({ spec }: Lab): readonly Call[] =>
     spec.identities.filter(({ id }) => route.identities.includes(id)).map((identity) => ({ identity, route })),
   );
 
-/** Streams over others fail on released nodes, which then disable the provider for everybody: no application goes on sending them. */
+/** Only `kilo` providers get streams. On released nodes a stream over another type fails and disables the provider for every client. */
 const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
   spec.providers.some(({ id, type }) => type === 'kilo' && model.startsWith(`${id}/`));
 
-/** The nth request of all applications, through the balancer as they send it. */
-function callOnce(lab: Lab, { identity, route }: Call, nth: number): Promise<Reply> {
+/** Sends the nth request of the background traffic through the balancer. */
+function sendRequest(lab: Lab, { identity, route }: Call, nth: number): Promise<Reply> {
   const { url } = lab.balancer;
   const token = lab.token(identity.id);
   if (nth % LISTS_EVERY === 0) return send(`${url}/api/models`, { token });
   const path = identity.kind === 'user' ? `/api/u/${identity.username ?? ''}/chat/completions` : '/api/v1/chat/completions';
-  const messages = [{ role: 'user', content: `application ${nth % PROMPTS}` }];
+  const messages = [{ role: 'user', content: `application ${nth % DISTINCT_PROMPTS}` }];
   const stream = nth % STREAMS_EVERY === 0 && canStream(lab, route);
   return send(`${url}${path}`, { token, json: { model: route.model.replace(':', '/'), messages, stream } });
 }
 
 /**
- * Sends what applications send to a cluster, until it is disposed: chats, some of them streams or repeated, and listings, each identity over its own routes.
+ * Sends background traffic to the lab until the result is disposed: chats (some streamed or repeated) and model listings.
+ * Each identity uses its own routes.
  *
- * @param perSecond requests a second
+ * @param perSecond the number of requests per second
  */
 export function startOtherClients(lab: Lab, perSecond: number): AsyncDisposable {
   const calls = callsOf(lab);
   const stop = new AbortController();
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
 
   async function run(): Promise<void> {
     let nth = 0;
     for await (const _ of setInterval(1000 / perSecond, undefined, { signal: stop.signal, ref: false })) {
       const call = calls[nth % calls.length];
       nth += 1;
-      if (call === undefined || underWay.size >= MAX_UNDER_WAY) continue;
-      // What an application gets is its own affair: while a fault stands, some of it fails.
-      const one: Promise<unknown> = callOnce(lab, call, nth)
+      if (call === undefined || inFlight.size >= MAX_REQUESTS_IN_FLIGHT) continue;
+      // Failures are ignored, because some requests are expected to fail while a fault is in force.
+      const request: Promise<unknown> = sendRequest(lab, call, nth)
         .catch(() => undefined)
-        .finally(() => underWay.delete(one));
-      underWay.add(one);
+        .finally(() => inFlight.delete(request));
+      inFlight.add(request);
     }
   }
 
@@ -67,7 +68,7 @@ export function startOtherClients(lab: Lab, perSecond: number): AsyncDisposable 
     async [Symbol.asyncDispose]() {
       stop.abort();
       await running;
-      await Promise.all(underWay);
+      await Promise.all(inFlight);
     },
   };
 }

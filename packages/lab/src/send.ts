@@ -8,23 +8,23 @@ export interface Reply {
 
 export interface Send {
   readonly token?: string;
-  /** Present: a POST. */
+  /** A JSON body. It makes the request a POST. */
   readonly json?: unknown;
-  /** Present: a POST, as an HTML form sends it. */
+  /** An HTML form body. It makes the request a POST. */
   readonly form?: Readonly<Record<string, string>>;
   readonly cookie?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The certificate of an authority to trust, as PEM. */
+  /** The PEM certificate of a certificate authority to trust. */
   readonly ca?: string;
-  /** Left out: as the body wants. */
+  /** The default is POST with a body, and GET without one. */
   readonly method?: 'DELETE' | 'HEAD';
-  /** Left out: a minute, for this machine may be busy. Who expects no response says how long that takes to be sure of. */
+  /** The default is 60 s, because the machine may be busy. A caller that expects no response should set a shorter one. */
   readonly timeoutMs?: number;
 }
 
 const jsonOf = ({ json }: Send): string | undefined => (json === undefined ? undefined : JSON.stringify(json));
 
-/** One HTTP request on a connection of its own, so that no answer depends on what a pool still holds. */
+/** Sends one HTTP request on a new connection, so that the result never depends on the state of a connection pool. */
 export async function send(url: string, options: Send = {}): Promise<Reply> {
   const timeout = options.timeoutMs ?? 60_000;
   const trust = options.ca === undefined ? {} : { connect: { ca: options.ca } };

@@ -24,23 +24,25 @@ import type { LabSpec } from './spec/spec.js';
 import { upstreamNames } from './upstreams/upstream-hosts.js';
 import type { PlannedVariation } from './variations/plan-variation.js';
 
-/** A released node loads a library at the first call of a provider, and blocks meanwhile; the second one waits for that. */
-const REAL_LATENCY_MS = 5000;
+/** A released node blocks while it loads a library on its first call to a provider, and a second request waits for that. */
+const RELEASED_NODE_MAX_LATENCY_MS = 5000;
 
-/** The spec of the lab that those options would start. */
+/** Returns the description of the cluster that these options would start. */
 export function specFor(
   options: Pick<LabOptions, 'shape' | 'nodes' | 'nodeKind' | 'contract' | 'release' | 'identities' | 'routes' | 'disguise'>,
 ): LabSpec {
   const nodes = options.nodes ?? 3;
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
-    throw new LabUsageError(`Failed to plan a lab of ${nodes} nodes: a whole number from 1 to ${MAX_NODES} is wanted. Please give one.`);
+    throw new LabUsageError(
+      `Failed to plan a lab of ${nodes} nodes: the number is invalid. Please give a whole number from 1 to ${MAX_NODES}.`,
+    );
   }
   const { contract = 'aisbf-0.99', release } = options;
-  const patience = options.nodeKind === 'real' ? { maxLatencyMs: REAL_LATENCY_MS } : {};
-  const usual = { nodes, contract, ...omitUndefined({ release }) };
-  const whole = { ...(options.shape?.spec ?? labSpec(usual)), ...patience };
+  const latencyLimit = options.nodeKind === 'real' ? { maxLatencyMs: RELEASED_NODE_MAX_LATENCY_MS } : {};
+  const specOptions = { nodes, contract, ...omitUndefined({ release }) };
+  const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
-  const spec = narrow(whole, { ...omitUndefined({ identities, routes }) });
+  const spec = narrow(fullSpec, omitUndefined({ identities, routes }));
   return options.disguise === undefined ? spec : disguise(spec, options.disguise.seed);
 }
 
@@ -53,31 +55,31 @@ function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptR
   }
 }
 
-async function kindFor(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
-  const as = { repair: options.repair ?? false };
-  const kind = options.nodeKind === 'real' ? realKind(as) : fakeKind(as);
+async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
+  const kindOptions = { repair: options.repair ?? false };
+  const kind = options.nodeKind === 'real' ? realKind(kindOptions) : fakeKind(kindOptions);
   for (const fault of faults) demandNodeKind(fault, kind.name);
   const available = await kind.available(spec);
   if (available !== true) throw new LabNotStarted(`Failed to start the lab: ${available}.`);
   return kind;
 }
 
-/** Nodes that cannot open MySQL serve from files of their own, whatever they are told, and know no user: they cannot be proven ready. */
-function asShippedBroken({ repair }: LabOptions, { contract, release }: LabSpec): boolean {
+/** Whether this release cannot connect to MySQL. Its nodes then use local files and know no user, so they cannot pass the readiness test. */
+function cannotUseMysql({ repair }: LabOptions, { contract, release }: LabSpec): boolean {
   return repair !== true && contract === 'aisbf-0.99' && releaseLike(release, RELEASES)?.quirks.includes('mysql-unusable') === true;
 }
 
 /**
- * `auto` takes the native engine for released nodes, which are slow enough to start without containers; for a choice of programs it takes
- * containers.
- * @throws LabUsageError where a fault or a choice wants another engine.
+ * Narrows the engine down by the other options. `auto` becomes `native` for released nodes, which start slowly even without
+ * containers, and `docker` if `containers` is given.
+ * @throws LabUsageError if a fault or an option needs another engine
  */
 function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindName, faults: readonly Fault[]): EngineName | 'auto' {
   let wanted = engine === 'auto' && kind === 'real' && containers === undefined ? 'native' : engine;
   if (containers !== undefined && wanted !== 'docker') {
     if (wanted === 'native') {
       throw new LabUsageError(
-        'Failed to plan the lab: which database, cache or balancer it has can be chosen in containers only. Please use --engine docker.',
+        'Failed to plan the lab: the database, cache and balancer can be chosen in containers only. Please use --engine docker.',
       );
     }
     wanted = 'docker';
@@ -89,28 +91,29 @@ function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindNa
   return wanted;
 }
 
-/** Released nodes run from Python, on MariaDB as long as they are not known to work with what MySQL there is. */
+/** Released nodes need the Python image. They default to MariaDB, because they are not known to work with every MySQL version. */
 function containersFor({ containers }: LabOptions, kind: NodeKind): ContainerChoices | undefined {
   if (kind.name !== 'real') return containers;
   return { database: 'mariadb', ...containers, node: kind.imageRole };
 }
 
-/** All of a large cluster at once would each take longer to start than a node may. */
-const STARTS_AT_ONCE = 16;
+/** If all nodes of a large cluster started at once, each would exceed its startup timeout. */
+const MAX_CONCURRENT_STARTS = 16;
 
-async function settle(lab: RunningLab, faults: readonly TargetedFault[], broken: boolean): Promise<void> {
+/** Starts the nodes with their faults, then verifies that the unaffected nodes are ready and that each fault is in force. */
+async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], skipReadinessTest: boolean): Promise<void> {
   for (const fault of faults) await fault.prepare();
-  await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), STARTS_AT_ONCE)));
+  await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
   const touched = new Set(faults.flatMap((fault) => fault.touches));
-  const sound = broken ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !touched.has(spec.id));
-  await Promise.all(sound.map((node) => proveStarted(lab, node)));
+  const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !touched.has(spec.id));
+  await Promise.all(healthyNodes.map((node) => proveStarted(lab, node)));
   for (const fault of faults) await fault.finish();
   for (const fault of faults) await proveInForce(fault);
 }
 
-/** A variation is proven in a healthy cluster, so faults come after it. */
-async function settleVaried(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
-  await settle(lab, [], false);
+/** A variation is verified on a healthy cluster, so the faults are injected after it. */
+async function startNodesWithVariation(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
+  await startNodes(lab, [], false);
   await variation.apply(lab);
   lab.internals.providerSettings.save();
   for (const fault of faults) await fault.inject();
@@ -138,25 +141,16 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
 async function start(options: LabOptions, variation?: PlannedVariation): Promise<Lab> {
   const spec = specFor(options);
   const script = scriptFor(options, spec);
-  const wanted = (options.faults ?? []).map((request) => findFault(request, spec));
-  const nodeKind = await kindFor(
-    options,
-    spec,
-    wanted.map(({ fault }) => fault),
-  );
+  const requestedFaults = (options.faults ?? []).map((request) => findFault(request, spec));
+  const faultDefinitions = requestedFaults.map(({ fault }) => fault);
+  const nodeKind = await chooseNodeKind(options, spec, faultDefinitions);
   const chosen = containersFor(options, nodeKind);
-  const engine = await chooseEngine(
-    engineFor(
-      options,
-      nodeKind.name,
-      wanted.map(({ fault }) => fault),
-    ),
-    chosen,
-  );
+  const engineName = engineFor(options, nodeKind.name, faultDefinitions);
+  const engine = await chooseEngine(engineName, chosen);
   const log = options.log ?? (() => undefined);
   const size = spec.nodes.length === 1 ? '1 node' : `${spec.nodes.length} nodes`;
   log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the engine ${await engine.describe(chosen)}.`);
-  const since = performance.now();
+  const startedAt = performance.now();
   const header = options.upstreamHeader === false ? {} : { upstreamHeader: UPSTREAM_HEADER };
   const containers = chosen === undefined ? {} : { containers: chosen };
   const { undeclared } = options.shape ?? {};
@@ -170,23 +164,25 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     ...variation?.plan,
   };
   const lab = await engine.start(plan).catch((cause: unknown) => {
-    throw notStarted(cause);
+    throw toStartError(cause);
   });
   try {
     if (script.length > 0) await lab.upstreams.script(script);
     lab.internals.providerSettings.save();
-    const faults = wanted.map(({ fault, place: target }) => fault.on(lab, target));
+    const faults = requestedFaults.map(({ fault, place: target }) => fault.on(lab, target));
     lab.place(faults);
-    await (variation === undefined ? settle(lab, faults, asShippedBroken(options, spec)) : settleVaried(lab, faults, variation));
+    await (variation === undefined
+      ? startNodes(lab, faults, cannotUseMysql(options, spec))
+      : startNodesWithVariation(lab, faults, variation));
   } catch (error) {
     await lab.stop();
-    throw notStarted(error);
+    throw toStartError(error);
   }
-  log(`Ready after ${Math.round(performance.now() - since)} ms.`);
+  log(`Ready after ${Math.round(performance.now() - startedAt)} ms.`);
   return lab;
 }
 
-function notStarted(cause: unknown): Error {
+function toStartError(cause: unknown): Error {
   if (cause instanceof LabNotStarted || cause instanceof LabUsageError) return cause;
   return new LabNotStarted(cause instanceof Error ? cause.message : `Failed to start the lab: ${String(cause)}`, { cause });
 }

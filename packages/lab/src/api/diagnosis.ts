@@ -3,7 +3,7 @@ import type { Document, Finding, Suspect } from 'aisbf-check';
 export interface DiagnoseOptions {
   /** The ids of the checks to run, such as `['same-inventory']`. By default all run, which takes several seconds. */
   readonly checks?: readonly string[] | undefined;
-  /** The least time for which nodes are observed, in milliseconds. Raise it for faults that come and go. */
+  /** The minimum time for which nodes are observed, in milliseconds. Raise it for intermittent faults. */
   readonly observeMs?: number | undefined;
   /** A path for the run record. By default none is written. */
   readonly record?: string | undefined;

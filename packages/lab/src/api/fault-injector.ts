@@ -13,8 +13,8 @@ const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : 
 /** Injects and reverts the faults of a running lab, one change at a time. */
 export class FaultInjector {
   readonly #lab: Lab;
-  /** A test that timed out may still be injecting a fault when its cleanup begins. */
-  readonly #inTurn = limitAsync((change: () => Promise<void>) => change(), 1);
+  /** Runs changes one at a time. A test that timed out may still be injecting a fault when its cleanup begins. */
+  readonly #serialize = limitAsync((change: () => Promise<void>) => change(), 1);
   /** The faults that came from {@link inject}, until the first attempt to revert them. */
   readonly #injected = new Set<TargetedFault>();
   #isClosed = false;
@@ -34,14 +34,14 @@ export class FaultInjector {
 
   /** Injects a fault and proves that it is in force. If either step fails, the fault is reverted. */
   injectTargeted(fault: TargetedFault): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       const name = nameOf(fault);
       const active = [...this.#lab.internals.activeFaults];
       if (this.#isClosed) throw new LabUsageError(`Failed to inject ${name}: the lab has stopped. Please start a new one.`);
       if (active.some((other) => nameOf(other) === name)) {
         throw new LabUsageError(`Failed to inject ${name}: it is already in force. Please revert it first.`);
       }
-      // A fault of the cache may have stopped Redis, or may consist of its entries.
+      // Cached responses would hide the fault. They stay if a cache fault is active: it may have stopped Redis, or consist of its entries.
       if (!active.some(({ expected }) => expected.layer === 'cache')) await clearResponseCaches(this.#lab);
       try {
         await fault.inject();
@@ -61,7 +61,7 @@ export class FaultInjector {
   /** Reverts the faults that came from {@link inject}, so that a user's own fault can free what it holds. Later calls change nothing. */
   async close(): Promise<void> {
     const reverted = this.#revert((fault) => this.#injected.has(fault));
-    const closed = this.#inTurn(async () => {
+    const closed = this.#serialize(async () => {
       this.#isClosed = true;
     });
     await Promise.all([reverted, closed]);
@@ -69,7 +69,7 @@ export class FaultInjector {
 
   /** Reverts the selected faults, the latest first. A failure does not keep the others in force. */
   #revert(isSelected: (fault: TargetedFault) => boolean): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       if (this.#isClosed) return;
       const failures: Error[] = [];
       for (const fault of [...this.#lab.internals.activeFaults].filter(isSelected).reverse()) {

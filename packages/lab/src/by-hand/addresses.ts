@@ -3,34 +3,34 @@ import type { LabAddresses } from '../files/cluster-document.js';
 import { labSpec } from '../spec/lab-spec.js';
 import type { LabSpec } from '../spec/spec.js';
 
-/** The network of docker/compose.yaml; nodes have fixed addresses in it, so that balancer and database can tell them apart. */
+/** The network of docker/compose.yaml. Nodes have fixed addresses in it, so that the balancer and the database can identify them. */
 export const SUBNET = '10.213.77.0/24';
-const addressOf = (target: number): string => SUBNET.replace(/0\/24$/, String(10 + target));
+const addressOf = (nodeNumber: number): string => SUBNET.replace(/0\/24$/, String(10 + nodeNumber));
 
-/** The cluster of docker/compose.yaml: the lab's own, nothing wrong with it. */
+/** Describes the cluster of docker/compose.yaml, which users start by hand: the default healthy lab with 3 nodes. */
 export function byHandSpec(): LabSpec {
   const spec = labSpec({ nodes: 3 });
   const nodes = spec.nodes.map((node, index) => ({ ...node, host: addressOf(index + 1) }));
   return { ...spec, nodes, staging: { ...spec.staging, host: addressOf(nodes.length + 1) } };
 }
 
-/** Where docker/compose.yaml publishes what a client of the cluster asks, on loopback. */
+/** The loopback ports that docker/compose.yaml publishes. */
 export const publishedPorts = { balancer: 18080, staging: 18084, mysql: 13306, redis: 16379, firstNode: 18081 } as const;
 
 const LOOPBACK = '127.0.0.1';
-const at = (port: number): string => `http://${LOOPBACK}:${port}`;
+const loopbackUrl = (port: number): string => `http://${LOOPBACK}:${port}`;
 
-/** As a client on this machine sees it. */
+/** Returns the cluster's addresses as a client on the host sees them. */
 export function byHandAddresses(spec: LabSpec, upstreamHeader: string): LabAddresses {
-  const nodes = spec.nodes.map(({ id }, index) => [id, at(publishedPorts.firstNode + index)] as const);
+  const nodes = spec.nodes.map(({ id }, index) => [id, loopbackUrl(publishedPorts.firstNode + index)] as const);
   return {
-    entry: at(publishedPorts.balancer),
+    entry: loopbackUrl(publishedPorts.balancer),
     upstreamHeader,
-    nodes: Object.fromEntries([...nodes, [spec.staging.id, at(publishedPorts.staging)]]),
+    nodes: Object.fromEntries([...nodes, [spec.staging.id, loopbackUrl(publishedPorts.staging)]]),
     mysql: { host: LOOPBACK, port: publishedPorts.mysql },
     redis: { host: LOOPBACK, port: publishedPorts.redis },
   };
 }
 
-/** As its containers see each other. */
+/** The addresses of the stores inside the Compose network. */
 export const inside = { mysql: { host: 'mysql', port: DATABASE_PORT }, redis: { host: 'redis', port: REDIS_PORT } } as const;

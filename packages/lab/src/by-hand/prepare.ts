@@ -1,6 +1,6 @@
 /**
- * What docker/compose.yaml runs once: waits for the database, fills it, and writes into FOLDER every node's HOME, the balancer's
- * configuration, the cluster file and an environment file. What is there already stays. Argument: FOLDER.
+ * The setup step of docker/compose.yaml. It waits for the database and seeds it. It then writes each node's home directory, the
+ * balancer's configuration, the cluster file and an environment file into the folder that is its argument. A second run does nothing.
  */
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -19,29 +19,30 @@ import { writeHome } from '../files/write-home.js';
 import { queryAsRoot } from '../stores/mysql-root.js';
 import { byHandAddresses, byHandSpec, inside } from './addresses.js';
 
-const TIMEOUT_MS = 120_000;
-const PRIVATE = 0o600;
+const DATABASE_TIMEOUT_MS = 120_000;
+const OWNER_ONLY_MODE = 0o600;
 
 const [folder] = process.argv.slice(2);
 const password = process.env['MYSQL_ROOT_PASSWORD'];
 if (folder === undefined || password === undefined) {
-  throw new Error('Failed to prepare the cluster: a folder and MYSQL_ROOT_PASSWORD are wanted. Please start it by docker/compose.yaml.');
+  throw new Error('Failed to prepare the cluster: the folder or MYSQL_ROOT_PASSWORD is missing. Please start it with docker/compose.yaml.');
 }
 
-/** Written last: where it is, all is there. */
-const done = join(folder, 'lab.env');
+/** This file is written last, so its presence shows that the setup is complete. */
+const envFile = join(folder, 'lab.env');
 
-async function prepare(into: string, rootPassword: string): Promise<void> {
+async function prepare(outputFolder: string, rootPassword: string): Promise<void> {
   const spec = byHandSpec();
   const secrets = makeSecrets(spec);
-  const { root, script, answers: responses } = queryAsRoot('mysql', () => ({ ...inside.mysql, password: rootPassword }));
-  for (const since = Date.now(); !(await responses().catch(() => false)); await sleep(250)) {
-    if (Date.now() - since > TIMEOUT_MS) await root('SELECT 1');
+  const { root, script, answers: isDatabaseUp } = queryAsRoot('mysql', () => ({ ...inside.mysql, password: rootPassword }));
+  for (const since = Date.now(); !(await isDatabaseUp().catch(() => false)); await sleep(250)) {
+    // After the timeout, one more query throws the connection error.
+    if (Date.now() - since > DATABASE_TIMEOUT_MS) await root('SELECT 1');
   }
   await script(serverSeed(spec, secrets, schemaSql(spec.contract)));
   for (const node of [...spec.nodes, spec.staging]) {
-    const home = join(into, 'nodes', node.id);
-    const around = {
+    const home = join(outputFolder, 'nodes', node.id);
+    const surroundings = {
       ...inside,
       folder: `${home}/.aisbf`,
       port: NODE_PORT,
@@ -50,17 +51,17 @@ async function prepare(into: string, rootPassword: string): Promise<void> {
       globalTokens: globalTokensOf(spec, secrets, node.environment),
       dashboardPassword: secrets.dashboard,
     };
-    await writeHome(home, buildSetup(spec, node, around), secrets.session);
+    await writeHome(home, buildSetup(spec, node, surroundings), secrets.session);
   }
   const upstreams = spec.nodes.map(({ name, host }) => ({ name, endpoint: { host, port: NODE_PORT } }));
-  const quiet = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: 8080 };
-  await mkdir(join(into, 'balancer'), { recursive: true });
-  const config = balancerPrograms.nginx.render({ ...quiet, upstreams, header: UPSTREAM_HEADER });
-  await writeFile(join(into, 'balancer', balancerPrograms.nginx.file), config);
+  const healthyState = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: 8080 };
+  await mkdir(join(outputFolder, 'balancer'), { recursive: true });
+  const config = balancerPrograms.nginx.render({ ...healthyState, upstreams, header: UPSTREAM_HEADER });
+  await writeFile(join(outputFolder, 'balancer', balancerPrograms.nginx.file), config);
   const addresses = byHandAddresses(spec, UPSTREAM_HEADER);
-  await writeFile(join(into, 'aisbf-check.yaml'), clusterText(clusterDocument(spec, addresses)), { mode: PRIVATE });
+  await writeFile(join(outputFolder, 'aisbf-check.yaml'), clusterText(clusterDocument(spec, addresses)), { mode: OWNER_ONLY_MODE });
   const lines = Object.entries(clusterEnv(spec, secrets, addresses)).map(([name, value]) => `export ${name}='${value}'\n`);
-  await writeFile(done, lines.join(''), { mode: PRIVATE });
+  await writeFile(envFile, lines.join(''), { mode: OWNER_ONLY_MODE });
 }
 
-if (!existsSync(done)) await prepare(folder, password);
+if (!existsSync(envFile)) await prepare(folder, password);

@@ -8,7 +8,7 @@ import { scoreCommand } from './score.js';
 /** The commands that this package adds to `aisbf-check`. */
 export const commands = (kit: CommandKit): readonly Command[] => [labCommand(kit), reproduceCommand(kit), scoreCommand(kit)];
 
-/** What each engine lacks on this machine, for `aisbf-check doctor`. */
+/** Reports whether each lab engine is available on this machine, for `aisbf-check doctor`. */
 export const examine = async (): Promise<readonly Complaint[]> =>
   Promise.all(
     allEngines.map(async (engine): Promise<Complaint> => {

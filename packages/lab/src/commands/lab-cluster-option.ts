@@ -16,21 +16,21 @@ interface RelatedOptions {
   readonly writeCluster?: string;
 }
 
-/** `--cluster` comes before the variable by which the lab names its file, so the command would probe the real cluster. */
+/** Whether the command passes this file as `--cluster`. That overrides the lab's environment variable, so it would probe the real cluster. */
 function namesClusterFile(command: readonly string[], path: string): boolean {
   const words = command.flatMap((word) => word.split(/(?<=^--cluster)=/));
   return words.some((word, index) => words[index - 1] === '--cluster' && resolve(word) === resolve(path));
 }
 
 /**
- * Plans the lab of `lab --cluster PATH`, and says what it makes up.
- * @throws where the file or its specs have mistakes, or where the command would reach the file's own addresses
+ * Plans the lab for `lab --cluster PATH`, and logs what the lab has to invent because the user's cluster file does not state it.
+ * @throws if the file or its specs are invalid, or if the command would reach the real addresses in the file
  */
 export async function userLabFor(
   path: string,
   { release, writeCluster }: RelatedOptions,
   command: readonly string[],
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<UserLab> {
   if (namesClusterFile(command, path)) {
     throw new LabUsageError(
@@ -42,11 +42,11 @@ export async function userLabFor(
   }
   const file = { ...(await loadClusterWithoutSecrets(path)), path };
   const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release });
-  say(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
-  say(`Made up: ${['the providers', ...madeUp].join('; ')}.`);
+  log(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
+  log(`Made up: ${['the providers', ...madeUp].join('; ')}.`);
   const responses = options.script?.length ?? 0;
   if (responses > 0) {
-    say(`The fake providers give ${plural(responses, 'response')} taken from your expectations: a pass says nothing about your models.`);
+    log(`The fake providers give ${plural(responses, 'response')} taken from your expectations: a pass says nothing about your models.`);
   }
   return { file, options };
 }

@@ -2,41 +2,41 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import process from 'node:process';
 
-const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** As shells have it. */
+/** The exit codes that shells use for these errors. */
 const NOT_FOUND = 127;
 const NOT_RUNNABLE = 126;
 
 export interface Ended {
-  /** What the shell would say: the command's own, or 128 and the number of the signal that ended it. */
+  /** As in a shell: the command's exit code, or 128 plus the number of the signal that ended it. */
   readonly exitCode: number;
 }
 
 /**
- * Runs a command in the caller's folder, its input and output ours, and waits for its end. Signals that come meanwhile are passed on.
- * @throws if it cannot be run, with the exit code a shell gives (127 not found, 126 not runnable)
+ * Runs a command with this process's working directory and stdio, forwards signals to it, and waits until it exits.
+ * @throws CommandNotRun if it cannot be started
  */
 export async function runCommand(words: readonly string[], env: Readonly<Record<string, string>>): Promise<Ended> {
   const [command = '', ...args] = words;
   const child = spawn(command, args, { stdio: 'inherit', env: { ...process.env, ...env } });
   const forward = (signal: NodeJS.Signals): void => {
-    // Ctrl-C at a terminal goes to everybody in the foreground: COMMAND has it already.
+    // A terminal sends Ctrl-C to the whole foreground group, so the command has already received it.
     if (signal === 'SIGINT' && process.stdin.isTTY) return;
     child.kill(signal);
   };
-  for (const signal of FORWARDED) process.on(signal, forward);
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   try {
     return await new Promise<Ended>((resolve, reject) => {
       child.once('error', (cause) => reject(cannotRun(command, cause)));
       child.once('close', (code, signal) => resolve({ exitCode: signal === null ? (code ?? 0) : 128 + constants.signals[signal] }));
     });
   } finally {
-    for (const signal of FORWARDED) process.off(signal, forward);
+    for (const signal of FORWARDED_SIGNALS) process.off(signal, forward);
   }
 }
 
-/** COMMAND is not there, or is no program. */
+/** The command was not found or is not executable. */
 export class CommandNotRun extends Error {
   override readonly name = 'CommandNotRun';
   readonly exitCode: number;
@@ -48,23 +48,23 @@ export class CommandNotRun extends Error {
 }
 
 /**
- * The same, where the first word may also be a command of this tool: `lab -- diagnose` is what a person types first. A program of that name
- * that is installed comes before it.
+ * Like {@link runCommand}, but also accepts a subcommand of aisbf-check, as in `lab -- diagnose`. An installed program of the same name
+ * takes precedence.
  *
- * @param own names of this tool's commands
- * @param tool how this tool is started: Node, and its entry script
+ * @param subcommands the names of the subcommands of aisbf-check
+ * @param tool the command line that starts aisbf-check: Node and the entry script
  */
 export async function runToolOrCommand(
   words: readonly string[],
   env: Readonly<Record<string, string>>,
-  own: readonly string[],
+  subcommands: readonly string[],
   tool: readonly string[],
 ): Promise<Ended> {
   try {
     return await runCommand(words, env);
   } catch (error) {
-    const isOwn = error instanceof CommandNotRun && error.exitCode === NOT_FOUND && own.includes(words[0] ?? '');
-    if (!isOwn) throw error;
+    const isSubcommand = error instanceof CommandNotRun && error.exitCode === NOT_FOUND && subcommands.includes(words[0] ?? '');
+    if (!isSubcommand) throw error;
     return runCommand([...tool, ...words], env);
   }
 }

@@ -29,7 +29,7 @@ export interface LabCommandOptions {
   readonly writeCluster?: string;
   /** Installs released AISBF and starts nothing. */
   readonly install?: boolean;
-  /** A run record, a lab.json, or the folder with it. */
+  /** A run record, a lab.json, or a folder that contains a lab.json. */
   readonly from?: string;
   /** The user's cluster file. */
   readonly cluster?: string;
@@ -37,77 +37,74 @@ export interface LabCommandOptions {
   readonly script?: string;
 }
 
-const say = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
+const log = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Settles once the person has had enough: Ctrl-C, or a polite signal. */
-function untilSignal(): { readonly given: Promise<NodeJS.Signals>; stop(): void } {
+/** Listens for a termination signal. `received` resolves with the first one, and `stop` removes the listeners. */
+function untilSignal(): { readonly received: Promise<NodeJS.Signals>; stop(): void } {
   const listeners = new AbortController();
-  const given = new Promise<NodeJS.Signals>((resolve) => {
+  const received = new Promise<NodeJS.Signals>((resolve) => {
     for (const signal of SIGNALS) {
       process.on(signal, resolve);
       listeners.signal.addEventListener('abort', () => process.off(signal, resolve));
     }
   });
-  return { given, stop: () => listeners.abort() };
+  return { received, stop: () => listeners.abort() };
 }
 
-function describe(lab: Lab, files: LabFiles): void {
-  say(`balancer   ${lab.internals.cluster.current().entry.url}`);
-  for (const node of [...lab.nodes, lab.staging]) say(`${node.spec.name.padEnd(10)} ${node.url}`);
-  say(`cluster file      ${files.clusterFile}`);
-  say(`In another terminal:  . ${files.envFile} && npx --no-install aisbf-check diagnose`);
-  say('Ctrl-C ends it.');
+function printAddresses(lab: Lab, files: LabFiles): void {
+  log(`balancer   ${lab.internals.cluster.current().entry.url}`);
+  for (const node of [...lab.nodes, lab.staging]) log(`${node.spec.name.padEnd(10)} ${node.url}`);
+  log(`cluster file      ${files.clusterFile}`);
+  log(`In another terminal:  . ${files.envFile} && npx --no-install aisbf-check diagnose`);
+  log('Ctrl-C ends it.');
 }
 
-async function inside(
+/** Runs the command in the lab and returns its exit code. Without a command, it keeps the lab running until Ctrl-C. */
+async function runInLab(
   files: LabFiles,
   lab: Lab,
   options: LabCommandOptions,
   command: readonly string[],
-  own: readonly string[],
+  subcommands: readonly string[],
 ): Promise<number> {
   if (options.writeCluster !== undefined) await writeFile(options.writeCluster, await readFile(files.clusterFile), { mode: 0o600 });
   const tool = [process.execPath, process.argv[1] ?? ''];
-  if (command.length > 0) return (await runToolOrCommand(command, files.env, own, tool)).exitCode;
-  // Before Ctrl-C is offered: who takes the offer at once must not end this process alone.
+  if (command.length > 0) return (await runToolOrCommand(command, files.env, subcommands, tool)).exitCode;
+  // Listen before printing the Ctrl-C hint, or an immediate Ctrl-C would end this process without stopping the lab.
   const waiting = untilSignal();
-  describe(lab, files);
-  // A promise alone keeps no process alive.
-  const alive = setInterval(() => undefined, 60_000);
-  await waiting.given;
-  clearInterval(alive);
+  printAddresses(lab, files);
+  // A pending promise does not keep the process alive.
+  const keepAlive = setInterval(() => undefined, 60_000);
+  await waiting.received;
+  clearInterval(keepAlive);
   waiting.stop();
   return 0;
 }
 
 function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<LabOptions, 'containers'> {
   if (database === undefined && cache === undefined && balancer === undefined) return {};
-  return {
-    containers: {
-      ...omitUndefined({ database, cache, balancer }),
-    },
-  };
+  return { containers: omitUndefined({ database, cache, balancer }) };
 }
 
 /**
- * Starts the lab, runs COMMAND in it or waits for Ctrl-C, and ends everything. stdout stays COMMAND's.
+ * Implements `aisbf-check lab`: starts the lab, runs the command in it or waits for Ctrl-C, and stops the lab. Only the command writes to stdout.
  *
- * @param own names of this tool's commands, which COMMAND may be as well
- * @returns COMMAND's exit code, 128+n where a signal ended it
+ * @param subcommands the names of the subcommands of aisbf-check, which are valid commands too
+ * @returns the command's exit code, or 128 + n if signal n ended it
  */
-export async function runLab(options: LabCommandOptions, command: readonly string[], own: readonly string[]): Promise<number> {
+export async function runLab(options: LabCommandOptions, command: readonly string[], subcommands: readonly string[]): Promise<number> {
   if (options.install === true) {
     const { installReal } = await import('../real/install.js');
-    await installReal({ log: say, ...(options.release === undefined ? {} : { releases: [options.release] }) });
+    await installReal({ log: log, ...(options.release === undefined ? {} : { releases: [options.release] }) });
     return 0;
   }
-  const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, say);
-  const from = userLab?.options ?? (options.from === undefined ? {} : await labFrom(options.from));
+  const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, log);
+  const baseOptions = userLab?.options ?? (options.from === undefined ? {} : await labFrom(options.from));
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const plan: LabOptions = {
-    ...from,
+    ...baseOptions,
     nodes: options.nodes,
     engine: options.engine,
     ...containersOf(options),
@@ -115,15 +112,15 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     contract: options.contract,
     ...omitUndefined({ release: options.release }),
     repair: options.repair ?? false,
-    faults: [...(from.faults ?? []), ...options.fault],
+    faults: [...(baseOptions.faults ?? []), ...options.fault],
     ...omitUndefined({ variation: options.variation }),
-    script: [...script, ...(from.script ?? [])],
-    log: say,
+    script: [...script, ...(baseOptions.script ?? [])],
+    log: log,
   };
-  // While it starts, a signal must not end this process before what was started is ended.
-  const early = untilSignal();
+  // A signal during startup must not end this process before the lab has been stopped.
+  const startupSignal = untilSignal();
   const starting = startLab(plan);
-  const first = await Promise.race([starting, early.given]).finally(() => early.stop());
+  const first = await Promise.race([starting, startupSignal.received]).finally(() => startupSignal.stop());
   if (typeof first === 'string') {
     await starting.then(
       (lab) => lab.stop(),
@@ -135,12 +132,12 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   try {
     const files = await writeLabFiles(lab, userLab?.file);
     if (userLab === undefined && command.length > 0) {
-      say(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
+      log(`The command gets the lab's own cluster file, ${files.clusterFile}. To run your specs, add --cluster FILE.`);
     }
-    return await inside(files, lab, options, command, own);
+    return await runInLab(files, lab, options, command, subcommands);
   } catch (error) {
     if (!(error instanceof CommandNotRun)) throw error;
-    say(error.message);
+    log(error.message);
     return error.exitCode;
   }
 }

@@ -9,27 +9,29 @@ import type { LabCommandOptions } from './lab-run.js';
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
 function faultList(): string {
-  const lines = knownFaults.map(
-    ({ id, at, title }) => `  ${(at === 'none' ? id : `${id}:${at === 'user' ? 'IDENTITY' : at.toUpperCase()}`).padEnd(40)} ${title}`,
-  );
+  const lines = knownFaults.map(({ id, at: targetKind, title }) => {
+    const placeholder = targetKind === 'user' ? 'IDENTITY' : targetKind.toUpperCase();
+    const usage = targetKind === 'none' ? id : `${id}:${placeholder}`;
+    return `  ${usage.padEnd(40)} ${title}`;
+  });
   return `\nFaults:\n${lines.join('\n')}\n`;
 }
 
-/** `aisbf-check lab`: a cluster on this machine, with faults; COMMAND runs in it and its exit code is ours. */
+/** Defines `aisbf-check lab`, which starts a local cluster with faults, runs a command in it and exits with that command's code. */
 export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
     const count = Number(text);
     if (!Number.isInteger(count) || count < 1 || count > MAX_NODES)
-      throw new InvalidArgumentError(`a whole number from 1 to ${MAX_NODES} is wanted.`);
+      throw new InvalidArgumentError(`enter a whole number from 1 to ${MAX_NODES}.`);
     return count;
   };
   return new Command('lab')
     .description('start a cluster on this machine, with faults; run a command in it')
     .option('--nodes <n>', 'how many nodes, named aisbf-1 to aisbf-N', toCount, 3)
-    .addOption(new Option('--engine <engine>', 'what it runs on').choices(['native', 'docker', 'auto']).default('auto'))
+    .addOption(new Option('--engine <engine>', 'local processes or containers').choices(['native', 'docker', 'auto']).default('auto'))
     .addOption(new Option('--database <program>', 'in containers: the shared database').choices(['mysql', 'mariadb']))
     .addOption(new Option('--cache <program>', 'in containers: the shared cache').choices(['redis', 'valkey']))
-    .addOption(new Option('--balancer <program>', 'in containers: what is in front (default: nginx)').choices(['nginx', 'haproxy']))
+    .addOption(new Option('--balancer <program>', 'in containers: the load balancer (default: nginx)').choices(['nginx', 'haproxy']))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
     .addOption(new Option('--contract <contract>', 'contract of the nodes').choices(['aisbf-0.99', 'playbook']).default('aisbf-0.99'))
     .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
@@ -40,7 +42,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .addOption(
       new Option(
         '--from <path>',
-        'a cluster of the shape of a run record, or of a lab.json that reproduce wrote, with its faults',
+        'rebuild the cluster of a run record, or the cluster and faults of a lab.json that reproduce wrote',
       ).conflicts(['nodes', 'contract', 'release']),
     )
     .addOption(
@@ -58,7 +60,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .addHelpText('after', faultList)
     .action(async (words: readonly string[], options: LabCommandOptions, command: Command) => {
       const { runLab } = await import('./lab-run.js');
-      const own = (command.parent?.commands ?? []).map((one) => one.name());
-      process.exitCode = await runLab(options, words, own);
+      const subcommands = (command.parent?.commands ?? []).map((subcommand) => subcommand.name());
+      process.exitCode = await runLab(options, words, subcommands);
     });
 }

@@ -1,6 +1,6 @@
 import type { Lab } from '../lab.js';
 
-/** What the commands of the debugging playbook (`curl`, `redis-cli`) are written with. */
+/** Returns the shell variables that the `curl` and `redis-cli` commands of AISBF's debugging playbook use. */
 export function playbookVariables(lab: Lab): Readonly<Record<string, string>> {
   return {
     NODES: lab.nodes.map(({ url }) => url).join(' '),
@@ -11,7 +11,7 @@ export function playbookVariables(lab: Lab): Readonly<Record<string, string>> {
   };
 }
 
-/** A file of options for the `mysql` client: it reads no address from a variable. */
+/** Returns the text of an option file for the `mysql` client, which cannot read its address from a variable. */
 export function mysqlClientOptions(lab: Lab): string {
   const { hostname, port, username, password, pathname } = new URL(lab.env['AISBF_MYSQL_URL'] ?? '');
   const login = `[client]\nhost=${hostname}\nport=${port}\nuser=${username}\npassword=${password}\n`;

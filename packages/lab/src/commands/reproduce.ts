@@ -3,7 +3,7 @@ import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { ReproduceCommandOptions } from './reproduce-run.js';
 
-/** `aisbf-check reproduce`: from the run record of a sick cluster to a lab that fails in the same way. */
+/** Defines `aisbf-check reproduce`, which turns the run record of a failing cluster into a local lab that fails in the same way. */
 export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
   const toMinutes = (text: string): number => {
     const minutes = Number(text);
@@ -16,10 +16,10 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
     .addOption(new Option('--engine <engine>', 'what the lab runs on').choices(['native', 'docker']).default('native'))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
-    .option('--within <minutes>', 'try no further fault after so many minutes', toMinutes, 5)
+    .option('--within <minutes>', 'time limit of the search for the fault', toMinutes, 5)
     .option('--minimise', 'then remove checks, routes, identities and nodes that the failure does not need')
     .option('--by-comparison', 'look for the fault by what fails and where, not by the names of the findings')
-    .option('--anonymise', 'give nodes, identities, routes and providers other names in all that is written')
+    .option('--anonymise', 'replace the names of nodes, identities, routes and providers in all output')
     .option('--json', 'print one JSON document on stdout instead of the text')
     .action(async (record: string, options: ReproduceCommandOptions) => {
       const { reproduce } = await import('./reproduce-run.js');

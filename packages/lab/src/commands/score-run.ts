@@ -37,26 +37,26 @@ export interface ScoreCommandOptions {
   readonly json?: true;
 }
 
-/** What a lab of three nodes takes. */
+/** The memory that a lab with 3 nodes needs. */
 const LAB_BYTES = { fake: 700e6, real: 1300e6 } as const;
 const MAX_JOBS = 8;
 
-/** As many as there are cores, or half of that where nodes are slow to start; and no more than there is memory for. */
+/** Returns how many labs to run at once: 1 per core, or half as many if nodes start slowly, limited by the free memory. */
 export function jobsFor({ engine, nodeKind }: ScoreCommandOptions): number {
   const cores = availableParallelism();
   const byCores = nodeKind === 'real' || engine === 'docker' ? Math.floor(cores / 2) : cores;
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_BYTES[nodeKind])));
 }
 
-function progressOn({ stderr }: Io): ScoreProgress {
-  const counts = { done: 0, of: 0 };
-  const line = (mark: boolean, text: string): void => {
+function createProgressPrinter({ stderr }: Io): ScoreProgress {
+  const counts = { done: 0, total: 0 };
+  const line = (passed: boolean, text: string): void => {
     counts.done += 1;
-    stderr.write(`score: ${counts.done}/${counts.of} ${mark ? '✓' : '✗'} ${text}\n`);
+    stderr.write(`score: ${counts.done}/${counts.total} ${passed ? '✓' : '✗'} ${text}\n`);
   };
   return {
     planned(faults, healthy) {
-      counts.of = faults + healthy;
+      counts.total = faults + healthy;
       stderr.write(`score: ${faults} faults at their targets, ${healthy} healthy labs\n`);
     },
     fault(outcome) {
@@ -69,7 +69,7 @@ function progressOn({ stderr }: Io): ScoreProgress {
   };
 }
 
-/** Diagnoses the stored records of a folder without the rules that know their faults: no lab is started. */
+/** Diagnoses the stored records of a folder with the rules for their faults disabled. It starts no lab. */
 async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
   const outcomes: UnforeseenOutcome[] = [];
   for await (const outcome of scoreWithoutSignature(folder)) outcomes.push(outcome);
@@ -79,13 +79,13 @@ async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdo
 }
 
 /**
- * Scores the diagnosis on labs, or on what an earlier score has stored.
- * @returns 0 where every fault was found as it should be and every healthy lab was quiet, else 1
+ * Implements `aisbf-check score`, which measures how well the diagnosis finds injected faults, in labs or in stored records.
+ * @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1
  */
 export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
   if (options.withoutSignature !== undefined) return await scoreStored(options.withoutSignature, options, io);
   const seed = options.seed ?? randomInt(2 ** 31);
-  const usual = options.nodeKind === 'real' ? 5 : 20;
+  const defaultHealthyLabs = options.nodeKind === 'real' ? 5 : 20;
   const plan: ScoreOptions = {
     engine: options.engine,
     nodeKind: options.nodeKind,
@@ -94,7 +94,7 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
     ...omitUndefined({ sample: options.sample }),
     oneTarget: options.oneTarget ?? false,
     drawnSizes: options.drawnSizes ?? false,
-    healthy: options.healthy ?? (options.fault.length > 0 || options.draws !== undefined ? 0 : usual),
+    healthy: options.healthy ?? (options.fault.length > 0 || options.draws !== undefined ? 0 : defaultHealthyLabs),
     otherClients: options.otherClients ?? 0,
     ...omitUndefined({ completions: options.completions }),
     seed,
@@ -104,7 +104,7 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
   };
   io.stderr.write(`score: seed ${seed}, ${plan.jobs} labs at once (${plan.nodeKind} nodes, ${plan.engine})\n`);
   using interrupt = onInterrupt(io.stderr);
-  const result = await runScore(plan, progressOn(io), interrupt.signal);
+  const result = await runScore(plan, createProgressPrinter(io), interrupt.signal);
   const { engine, nodeKind } = plan;
   const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: totals(result), ...result };
   io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));

@@ -7,56 +7,64 @@ import { type VariationCase, type VariationPlan, variationCases } from '../score
 import { runCases } from '../score/variations/run-cases.js';
 import { jobsFor, type ScoreCommandOptions } from './score-run.js';
 
-const USUAL_PAIRS = 150;
+const DEFAULT_PAIR_COUNT = 150;
 
-/** What the options say; what they do not say is as it was when the folder of records was begun. */
-function planOf(options: ScoreCommandOptions, earlier: VariationPlan | undefined): VariationPlan {
+/** Builds the plan from the options. When a folder of records is resumed, its stored plan supplies the defaults. */
+function planOf(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
   const { variation: variations, fault: faults, sample, records, judgeOnly } = options;
   if (options.engine !== 'native')
     throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
-  if (judgeOnly && earlier === undefined) {
+  if (judgeOnly && storedPlan === undefined) {
     throw new LabUsageError('Failed to judge kept records: there are none. Please name a folder of score --variations with --records.');
   }
-  const seed = options.seed ?? earlier?.seed ?? randomInt(2 ** 31);
-  const nodeKind = judgeOnly && earlier !== undefined ? earlier.nodeKind : options.nodeKind;
-  if (earlier !== undefined && (earlier.seed !== seed || earlier.nodeKind !== nodeKind)) {
+  const seed = options.seed ?? storedPlan?.seed ?? randomInt(2 ** 31);
+  const nodeKind = judgeOnly && storedPlan !== undefined ? storedPlan.nodeKind : options.nodeKind;
+  if (storedPlan !== undefined && (storedPlan.seed !== seed || storedPlan.nodeKind !== nodeKind)) {
     throw new LabUsageError(
-      `Failed to resume: ${records} was begun with --seed ${earlier.seed} --node-kind ${earlier.nodeKind}. Please use these, or another folder.`,
+      `Failed to resume: ${records} was begun with --seed ${storedPlan.seed} --node-kind ${storedPlan.nodeKind}. Please use these, or another folder.`,
     );
   }
   const isNarrowed = variations.length > 0 || faults.length > 0 || sample !== undefined;
-  if (earlier !== undefined && !isNarrowed) return { ...earlier, pairs: options.pairs ?? earlier.pairs };
-  return { nodeKind, seed, variations, sample, faults, pairs: options.pairs ?? (isNarrowed && faults.length === 0 ? 0 : USUAL_PAIRS) };
+  if (storedPlan !== undefined && !isNarrowed) return { ...storedPlan, pairs: options.pairs ?? storedPlan.pairs };
+  return {
+    nodeKind,
+    seed,
+    variations,
+    sample,
+    faults,
+    pairs: options.pairs ?? (isNarrowed && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT),
+  };
 }
 
 /**
- * `score --variations`. Cases that have a record are judged on it, the others run in labs.
- * @returns 0 where every planned case is right, else 1
+ * Implements `score --variations`, which tests the diagnosis on healthy clusters of unusual forms, alone and with faults.
+ * A case that already has a record is judged from it, and the others run in labs.
+ * @returns 0 if every planned case is diagnosed correctly, otherwise 1
  */
 export async function scoreVariations(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
   const kept = options.records === undefined ? undefined : new KeptCases(options.records);
-  const earlier = await kept?.plan();
-  const plan = planOf(options, earlier);
+  const storedPlan = await kept?.plan();
+  const plan = planOf(options, storedPlan);
   const cases = variationCases(plan);
-  if (earlier === undefined) await kept?.keepPlan(plan);
+  if (storedPlan === undefined) await kept?.keepPlan(plan);
 
   const outcomes: VariationOutcome[] = [];
-  const open: VariationCase[] = [];
-  for (const one of cases) {
-    const outcome = await kept?.judge(one);
-    if (outcome === undefined || (options.repeatWrong && outcome.result !== 'right')) open.push(one);
+  const pending: VariationCase[] = [];
+  for (const variationCase of cases) {
+    const outcome = await kept?.judge(variationCase);
+    if (outcome === undefined || (options.repeatWrong && outcome.result !== 'right')) pending.push(variationCase);
     else outcomes.push(outcome);
   }
   const { seed, nodeKind } = plan;
   stderr.write(`score: seed ${seed}, ${nodeKind} nodes; cases: ${cases.length}, judged on kept records: ${outcomes.length}\n`);
-  if (options.judgeOnly) outcomes.push(...open.map((one) => notRun(one, 'it has no record')));
+  if (options.judgeOnly) outcomes.push(...pending.map((one) => notRun(one, 'it has no record')));
   else {
     using interrupt = onInterrupt(stderr);
     const done = (outcome: VariationOutcome): void => {
       outcomes.push(outcome);
       stderr.write(`score: ${outcomes.length}/${cases.length} ${outcomeText(outcome)}\n`);
     };
-    await runCases(open, { seed, nodeKind, kept, done, signal: interrupt.signal, jobs: Math.max(1, options.jobs ?? jobsFor(options)) });
+    await runCases(pending, { seed, nodeKind, kept, done, signal: interrupt.signal, jobs: Math.max(1, options.jobs ?? jobsFor(options)) });
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));

@@ -6,7 +6,8 @@ import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-const OF_FAULTS_ONLY = [
+/** These options conflict with the options for variations. */
+const FAULT_ONLY_OPTIONS = [
   'release',
   'repair',
   'oneTarget',
@@ -18,14 +19,15 @@ const OF_FAULTS_ONLY = [
   'withoutSignature',
 ];
 
-/** `aisbf-check score`: how well faults of the lab are found, and how quiet it is where there are none. */
+/** Defines `aisbf-check score`, which measures how many of the lab's faults the diagnosis finds, and its false positives. */
 export function scoreCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
     const count = Number(text);
     if (!Number.isInteger(count) || count < 0) throw new InvalidArgumentError('enter a whole number.');
     return count;
   };
-  const ofVariations = (flags: string, text: string) => new Option(flags, text).implies({ variations: true }).conflicts(OF_FAULTS_ONLY);
+  const variationOption = (flags: string, text: string) =>
+    new Option(flags, text).implies({ variations: true }).conflicts(FAULT_ONLY_OPTIONS);
   return new Command('score')
     .description('inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives')
     .addOption(new Option('--engine <engine>', 'what the labs run on').choices(['native', 'docker']).default('native'))
@@ -33,13 +35,13 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
     .option('--fault <id[:target]>', 'only this fault, at every target unless one is named (repeatable); then no healthy labs', collect, [])
-    .option('--one-target', 'each fault at one of its targets, drawn by the seed')
-    .option('--drawn-sizes', 'each fault at one target, in a lab of its own with a drawn number of nodes, identities and routes')
-    .option('--sample <n>', 'only so many of the faults or variations, drawn by the seed (0: only healthy labs)', toCount)
+    .option('--one-target', 'inject each fault at one random target')
+    .option('--drawn-sizes', 'inject each fault at one target, in a new lab with a random number of nodes, identities and routes')
+    .option('--sample <n>', 'a random sample of n faults or variations (0: only healthy labs)', toCount)
     .option('--healthy <n>', 'how many healthy labs of random sizes (default: 20, real: 5)', toCount)
-    .option('--seed <n>', 'sizes of the healthy labs and names in the others come from it (default: a random one)', toCount)
-    .option('--draws <n>', 'only faults whose sizes, periods or shares vary: so many times each, with drawn values and targets', toCount)
-    .option('--other-clients <n>', 'requests a second that applications send to each cluster meanwhile (default: none)', toCount)
+    .option('--seed <n>', 'seed for all random choices, such as samples, sizes and names (default: a random one)', toCount)
+    .option('--draws <n>', 'only faults whose sizes, periods or shares vary: n times each, with random values and targets', toCount)
+    .option('--other-clients <n>', 'background traffic to each cluster, in requests per second (default: none)', toCount)
     .option('--completions <n>', 'the budget of completions of each run: a small one lets fewer identities call each route', toCount)
     .option('--jobs <n>', 'labs at once (default: by cores, memory and kind of node)', toCount)
     .option('--records <dir>', 'keep the run records in this folder')
@@ -47,13 +49,13 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
       '--without-signature <dir>',
       'start no lab: diagnose the records that --records has kept there, each without the rules that know its fault',
     )
-    .addOption(ofVariations('--variations', 'score healthy clusters of many forms, alone and with drawn faults; resumes in --records'))
-    .addOption(ofVariations('--variation <id>', 'only this variation (repeatable)').argParser(collect).default([]))
+    .addOption(variationOption('--variations', 'score healthy clusters of many forms, alone and with drawn faults; resumes in --records'))
+    .addOption(variationOption('--variation <id>', 'only this variation (repeatable)').argParser(collect).default([]))
     .addOption(
-      ofVariations('--pairs <n>', 'pairs of a variation and a fault (default: 150; 0 with --variation or --sample)').argParser(toCount),
+      variationOption('--pairs <n>', 'pairs of a variation and a fault (default: 150; 0 with --variation or --sample)').argParser(toCount),
     )
-    .addOption(ofVariations('--judge-only', 'start no lab: judge the records of variations in --records again'))
-    .addOption(ofVariations('--repeat-wrong', 'run the variations again whose records are judged wrongly').conflicts('judgeOnly'))
+    .addOption(variationOption('--judge-only', 'start no lab: judge the records of variations in --records again'))
+    .addOption(variationOption('--repeat-wrong', 'run the variations again whose records are judged wrongly').conflicts('judgeOnly'))
     .option('--json', 'print one JSON document on stdout instead of the table')
     .action(async (options: ScoreCommandOptions) => {
       const score = options.variations ? (await import('./score-variations.js')).scoreVariations : (await import('./score-run.js')).score;

@@ -1,61 +1,63 @@
 import type { BalancerUpstream } from '../net/balancer.js';
 import { dockerFile } from './settings.js';
 
-/** Everything a balancer's configuration says about this lab. */
+/** The settings from which the configuration file of nginx or HAProxy is rendered. */
 export interface BalancerState {
   readonly upstreams: readonly BalancerUpstream[];
-  /** Response header that names the upstream. */
+  /** The response header that names the upstream. */
   readonly header?: string;
-  /** Request headers that get lost. */
+  /** The request headers that the balancer removes. */
   readonly dropped: readonly string[];
-  /** Answers are held until they are complete. */
+  /** Whether responses are buffered until they are complete. */
   readonly buffering: boolean;
-  /** An upstream that failed once is left out for an hour. */
+  /** Whether an upstream is ejected for 1 hour after a single failure. */
   readonly ejecting: boolean;
-  /** A request that finds nobody at one upstream is sent to the next. */
+  /** Whether a request is retried on the next upstream if one is unreachable. */
   readonly retrying: boolean;
-  /** A port that no other configuration has. */
+  /** A port that only this version of the configuration listens on. It shows when a reload is complete. */
   readonly ownPort: number;
 }
 
-/** A balancer that people really run. */
+/** Describes how to configure and run nginx or HAProxy in a container. */
 export interface BalancerProgram {
-  /** Where its configuration lies in the container. */
+  /** The configuration folder inside the container. */
   readonly folder: string;
   readonly file: string;
   readonly command: readonly string[];
-  /** Signal that makes it read its configuration anew. */
+  /** The signal that reloads the configuration. */
   readonly reload: string;
   render(state: BalancerState): string;
 }
 
-function filled(template: string, values: Readonly<Record<string, string>>): string {
+/** Replaces each `@KEY@` in a template, removes the template's header comment, and collapses blank lines. */
+function fillTemplate(template: string, values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
     .reduce((text, [key, value]) => text.replaceAll(`@${key}@`, value), template.replace(/^# Filled in by the lab.*\n/m, ''))
     .replaceAll(/^\s*\n(?=\s*\n)/gm, '');
 }
 
-const lines = (indent: string, items: readonly string[]): string => items.map((item) => indent + item).join('\n');
-const at = ({ endpoint }: BalancerUpstream): string => `${endpoint.host}:${endpoint.port}`;
+const indentLines = (indent: string, items: readonly string[]): string => items.map((item) => indent + item).join('\n');
+const addressOf = ({ endpoint }: BalancerUpstream): string => `${endpoint.host}:${endpoint.port}`;
 
 function nginxConfig(state: BalancerState): string {
   const { upstreams, header, dropped } = state;
   const options = state.ejecting ? 'max_fails=1 fail_timeout=1h' : 'max_fails=0';
-  // A block without a server is refused; a port nobody listens on answers as an empty list should.
-  const servers = upstreams.length === 0 ? ['server 127.0.0.1:9 down;'] : upstreams.map((one) => `server ${at(one)} ${options};`);
-  return filled(dockerFile('nginx.conf.template'), {
-    UPSTREAMS: lines('    ', servers),
-    NAMES: lines(
+  // nginx rejects an upstream block without a server, so an empty list becomes one server that is down.
+  const servers =
+    upstreams.length === 0 ? ['server 127.0.0.1:9 down;'] : upstreams.map((upstream) => `server ${addressOf(upstream)} ${options};`);
+  return fillTemplate(dockerFile('nginx.conf.template'), {
+    UPSTREAMS: indentLines('    ', servers),
+    NAMES: indentLines(
       '    ',
-      // The last one asked is the one that answered.
-      upstreams.map((one) => `"~(^|[ ,])${at(one).replaceAll('.', '\\.')}$" "${one.name}";`),
+      // nginx lists every upstream that it tried, and the last one responded.
+      upstreams.map((upstream) => `"~(^|[ ,])${addressOf(upstream).replaceAll('.', '\\.')}$" "${upstream.name}";`),
     ),
     HEADER: header === undefined ? '' : `      add_header ${header} $aisbf_node always;`,
-    DROPPED: lines(
+    DROPPED: indentLines(
       '      ',
       dropped.map((name) => `proxy_set_header ${name} "";`),
     ),
-    // Chunks of 1.1 are passed on as they come, buffering or not; with 1.0, its own default, it waits for a full buffer or the end.
+    // With HTTP/1.1 nginx forwards chunks as they arrive, even with buffering on. With 1.0, its default, it waits for a full buffer or the end.
     HTTP: state.buffering ? '1.0' : '1.1',
     BUFFERING: state.buffering ? 'on' : 'off',
     RETRIES: state.retrying ? 'error timeout' : 'off',
@@ -63,21 +65,21 @@ function nginxConfig(state: BalancerState): string {
   });
 }
 
-/** HAProxy ejects by what it observes only where it checks too: once an hour. */
-const EJECTING = ' check inter 1h observe layer4 error-limit 1 on-error mark-down';
+/** HAProxy ejects a server for observed errors only if health checks are on, so they run once an hour. */
+const HAPROXY_EJECT_OPTIONS = ' check inter 1h observe layer4 error-limit 1 on-error mark-down';
 
 function haproxyConfig(state: BalancerState): string {
   const { upstreams, header, dropped } = state;
   if (state.buffering) throw new Error('Failed to set up HAProxy: it cannot buffer responses. Please use nginx for that.');
-  return filled(dockerFile('haproxy.cfg.template'), {
-    UPSTREAMS: lines(
+  return fillTemplate(dockerFile('haproxy.cfg.template'), {
+    UPSTREAMS: indentLines(
       '  ',
-      upstreams.map((one) => `server ${one.name} ${at(one)}${state.ejecting ? EJECTING : ''}`),
+      upstreams.map((upstream) => `server ${upstream.name} ${addressOf(upstream)}${state.ejecting ? HAPROXY_EJECT_OPTIONS : ''}`),
     ),
     RETRIES: state.retrying ? 'retries 1\n  option redispatch 1' : 'retries 0',
-    // After: on its own 503 too, where the server that it asked did not answer.
+    // http-after-response also covers the 503 that HAProxy itself sends when a server does not respond.
     HEADER: header === undefined ? '' : `  http-after-response set-header ${header} %s`,
-    DROPPED: lines(
+    DROPPED: indentLines(
       '  ',
       dropped.map((name) => `http-request del-header ${name}`),
     ),
@@ -85,20 +87,20 @@ function haproxyConfig(state: BalancerState): string {
   });
 }
 
-const FOLDER = '/etc/aisbf-balancer';
+const CONFIG_FOLDER = '/etc/aisbf-balancer';
 
 export const balancerPrograms: Readonly<Record<'nginx' | 'haproxy', BalancerProgram>> = {
   nginx: {
-    folder: FOLDER,
+    folder: CONFIG_FOLDER,
     file: 'nginx.conf',
-    command: ['nginx', '-c', `${FOLDER}/nginx.conf`, '-g', 'daemon off;'],
+    command: ['nginx', '-c', `${CONFIG_FOLDER}/nginx.conf`, '-g', 'daemon off;'],
     reload: 'SIGHUP',
     render: nginxConfig,
   },
   haproxy: {
-    folder: FOLDER,
+    folder: CONFIG_FOLDER,
     file: 'haproxy.cfg',
-    command: ['haproxy', '-W', '-db', '-f', `${FOLDER}/haproxy.cfg`],
+    command: ['haproxy', '-W', '-db', '-f', `${CONFIG_FOLDER}/haproxy.cfg`],
     reload: 'SIGUSR2',
     render: haproxyConfig,
   },

@@ -22,28 +22,28 @@ export interface BalancerContainerOptions {
 
 export interface BalancerContainer extends LabBalancer {
   readonly container: LabContainer;
-  /** True: an upstream that failed once is left out for an hour. */
+  /** Sets whether an upstream is ejected for 1 hour after a single failure. */
   eject(on: boolean): void;
-  /** True: a request that finds nobody at one upstream is sent to the next. */
+  /** Sets whether a request is retried on the next upstream if one is unreachable. */
   retry(on: boolean): void;
   close(): Promise<void>;
 }
 
 const READY_TIMEOUT_MS = 30_000;
-const TOLD_AGAIN_MS = 2000;
+const SIGNAL_INTERVAL_MS = 2000;
 
-/** Each configuration has a port of its own too: who is answered there is answered by it, and by no process that still has an older one. */
+/** Each version of the configuration listens on its own port, so a response on that port never comes from an outdated process. */
 const portOf = (generation: number): number => 10_000 + generation;
 
-const inForce = (host: string, generation: number): Promise<boolean> => listens({ host, port: portOf(generation) });
+const isLoaded = (host: string, generation: number): Promise<boolean> => listens({ host, port: portOf(generation) });
 
 /**
- * Starts the balancer. Requests that come while it reads its configuration anew wait, so that a change is in force for everything asked
- * after it.
+ * Starts nginx or HAProxy in a container, behind a TCP proxy with a stable port. The proxy holds requests during a reload, so a change
+ * applies to every request that is sent after it.
  */
-export async function startBalancerContainer(ground: Ground, options: BalancerContainerOptions): Promise<BalancerContainer> {
+export async function startBalancerContainer(context: Ground, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
-  const folder = path.join(ground.warden.dir, 'balancer');
+  const folder = path.join(context.warden.dir, 'balancer');
   const file = path.join(folder, program.file);
   let state: BalancerState = {
     upstreams: options.upstreams,
@@ -56,64 +56,64 @@ export async function startBalancerContainer(ground: Ground, options: BalancerCo
   };
   await mkdir(folder, { recursive: true });
   await writeFile(file, program.render(state));
-  const container = await startContainer(ground.warden.dir, {
+  const container = await startContainer(context.warden.dir, {
     part: 'balancer',
     image: options.image.image,
-    networks: [ground.front],
+    networks: [context.front],
     command: program.command,
     binds: [{ path: folder, at: program.folder }],
     ports: [80],
     user: 'root',
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: (view) => inForce(view.addressIn(ground.front), 1),
+    ready: (view) => isLoaded(view.addressIn(context.front), 1),
   });
-  const behind = (generation: number): Endpoint => ({ host: container.addressIn(ground.front), port: portOf(generation) });
-  const entry = await startWire({ name: 'client->balancer', to: behind(1) });
+  const endpointOf = (generation: number): Endpoint => ({ host: container.addressIn(context.front), port: portOf(generation) });
+  const entry = await startWire({ name: 'client->balancer', to: endpointOf(1) });
 
   let generation = 1;
-  let waiting = 0;
-  let broken = false;
+  let pendingReloads = 0;
+  let reloadFailed = false;
   let reloads = Promise.resolve();
-  async function reload(text: string, wanted: number): Promise<void> {
-    // Renamed, so that nobody reads half of it.
+  async function reload(text: string, targetGeneration: number): Promise<void> {
+    // The rename is atomic, so the balancer never reads a partial file.
     await writeFile(`${file}.new`, text);
     await rename(`${file}.new`, file);
     const since = Date.now();
-    // Told again now and then: who is still busy with the last change may miss it.
-    for (let told = 0; !(await inForce(container.addressIn(ground.front), wanted)); ) {
-      if (Date.now() - since >= told * TOLD_AGAIN_MS) {
+    // The signal is repeated, because a balancer that is still busy with the previous reload may miss it.
+    for (let signalsSent = 0; !(await isLoaded(container.addressIn(context.front), targetGeneration)); ) {
+      if (Date.now() - since >= signalsSent * SIGNAL_INTERVAL_MS) {
         await container.signal(program.reload);
-        told += 1;
+        signalsSent += 1;
       }
       if (Date.now() - since > READY_TIMEOUT_MS) {
         throw new Error(
-          `Failed to reload the balancer: it goes on with its old configuration. Please look at its log:\n${container.logTail()}`,
+          `Failed to reload the balancer: it still uses its old configuration. Please look at its log:\n${container.logTail()}`,
         );
       }
       await sleep(10);
     }
   }
-  function change(part: Partial<BalancerState>): void {
+  function change(changes: Partial<BalancerState>): void {
     generation += 1;
-    const mine = generation;
-    state = { ...state, ...part, ownPort: portOf(mine) };
+    const newGeneration = generation;
+    state = { ...state, ...changes, ownPort: portOf(newGeneration) };
     const text = program.render(state);
-    waiting += 1;
+    pendingReloads += 1;
     entry.blackhole();
-    // Open connections are those of the old configuration; new ones wait.
-    entry.retarget(behind(mine));
+    // Open connections belong to the old configuration and are reset. New ones wait for the reload.
+    entry.retarget(endpointOf(newGeneration));
     reloads = reloads
-      .then(() => reload(text, mine))
+      .then(() => reload(text, newGeneration))
       .catch((error: unknown) => {
-        // Nobody awaits an edit; whoever asks the balancer now would be told what is no longer meant.
+        // No caller awaits a change, so the failure becomes a warning. Connections are then reset rather than served with outdated settings.
         process.emitWarning(error instanceof Error ? error : new Error(String(error)));
-        broken = true;
+        reloadFailed = true;
       });
     reloads = reloads.finally(() => {
-      waiting -= 1;
-      if (waiting > 0) return;
+      pendingReloads -= 1;
+      if (pendingReloads > 0) return;
       void entry.revert();
-      if (broken) entry.reset();
+      if (reloadFailed) entry.reset();
     });
   }
 
@@ -125,10 +125,10 @@ export async function startBalancerContainer(ground: Ground, options: BalancerCo
       change({ dropped: [...state.dropped.filter((other) => other !== name), ...(on ? [name] : [])] }),
     bufferResponses: (buffering) => change({ buffering }),
     interpose() {
-      throw new Error('Failed to put a hop in front of the balancer: its container takes none. Please use --engine native.');
+      throw new Error('Failed to add a middleware to the balancer: its container does not support that. Please use --engine native.');
     },
     async checkHealth() {
-      throw new Error('Failed to check the health of nodes: the balancer in its container does not. Please use --engine native.');
+      throw new Error('Failed to start health checks: the balancer in a container does not support them. Please use --engine native.');
     },
     eject: (ejecting) => change({ ejecting }),
     retry: (retrying) => change({ retrying }),

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import type { ContainerRuntimeClient } from 'testcontainers';
 
-/** The engine's API. */
+/** The client for the Docker API. */
 export type Docker = ContainerRuntimeClient['container']['dockerode'];
 
-/** Testcontainers takes a good half second to load: only when it is needed. */
+/** Loads Testcontainers on first use, because that takes over 0.5 s. */
 export async function runtimeClient(): Promise<ContainerRuntimeClient> {
   const { getContainerRuntimeClient } = await import('testcontainers');
   return getContainerRuntimeClient();
@@ -16,19 +16,19 @@ export async function runtimeClient(): Promise<ContainerRuntimeClient> {
 const SOCKETS = ['/var/run/docker.sock', '~/.docker/run/docker.sock', '~/.docker/desktop/docker.sock'];
 
 /**
- * Whether anything says that there is an engine, as Testcontainers looks for one: without this every lab of a machine that has none would load
- * it for nothing.
+ * Whether any of the variables and files that Testcontainers looks at points to a container engine. This saves loading Testcontainers on
+ * a machine that has none.
  */
-function isDeclared(): boolean {
+function mayHaveEngine(): boolean {
   const { DOCKER_HOST, TESTCONTAINERS_HOST_OVERRIDE, XDG_RUNTIME_DIR, USERPROFILE } = process.env;
   if (DOCKER_HOST !== undefined || TESTCONTAINERS_HOST_OVERRIDE !== undefined || USERPROFILE !== undefined) return true;
-  const ofUser = XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.() ?? 0}`;
-  const files = [...SOCKETS, '~/.testcontainers.properties', join(ofUser, 'docker.sock')];
+  const runtimeDir = XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.() ?? 0}`;
+  const files = [...SOCKETS, '~/.testcontainers.properties', join(runtimeDir, 'docker.sock')];
   return files.some((file) => existsSync(file.replace(/^~/, homedir())));
 }
 
-/** @throws where no container engine answers. */
+/** Connects to the container engine, and throws if none responds. */
 export async function connectDocker(): Promise<Docker> {
-  if (!isDeclared()) throw new Error('there is no socket of one, and DOCKER_HOST is not set');
+  if (!mayHaveEngine()) throw new Error('there is no socket of one, and DOCKER_HOST is not set');
   return (await runtimeClient()).container.dockerode;
 }

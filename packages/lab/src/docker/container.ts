@@ -7,27 +7,29 @@ import type { LabNetwork } from './networks.js';
 import { type ReadyCheck, readyWhen } from './ready-when.js';
 import { untilReady } from './until-ready.js';
 
+/** Describes a container to start. */
 export interface ContainerPlan {
-  /** What it is in its lab, e.g. `mysql` or a node's id; unique there. */
+  /** The component's name, which is unique in its lab: for example `mysql` or a node's id. */
   readonly part: string;
   readonly image: string;
-  /** The first publishes its ports; at least one. */
+  /** At least 1 network. Ports are published through the first. */
   readonly networks: readonly LabNetwork[];
-  /** Its own name, by which containers in its networks find it too; default: its part's. */
+  /** The host name, which other containers can resolve too. The default is `part`. */
   readonly hostname?: string;
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** Host paths to mount. By default each is read-only and has the same path (`at`) in the container. */
   readonly binds?: readonly { readonly path: string; readonly at?: string; readonly writable?: boolean }[];
   readonly user?: string;
-  /** Default: the image's. */
+  /** The default comes from the image. */
   readonly workingDir?: string;
   readonly tmpfs?: Readonly<Record<string, string>>;
-  /** Megabytes. */
+  /** The memory limit in megabytes. */
   readonly memory?: number;
-  /** Published on loopback ports that the engine chooses. */
+  /** The ports to publish, each on a loopback port that Docker chooses. */
   readonly ports: readonly number[];
   readonly ready: ReadyCheck;
-  /** It is meant to end at once, and is ready when it has; it publishes no port then. */
+  /** Whether the container is expected to exit at once. It then publishes no port, and counts as ready when it has exited. */
   readonly ends?: boolean;
   readonly readyTimeoutMs: number;
 }
@@ -38,28 +40,28 @@ export interface LabContainer {
   readonly name: string;
   alive(): boolean;
   logTail(lines?: number): string;
-  /** Its own address in one of its networks; the last one where it does not run. Throws where none was ever known. */
+  /** Returns the container's IP address in a network, or the last known one if it has stopped. Throws if it never had one. */
   addressIn(network: LabNetwork): string;
-  /** False where it ended before the engine could be asked. */
+  /** Returns false if the container exited before its address could be read. */
   hasAddressIn(network: LabNetwork): boolean;
-  /** The loopback port under which its port is published. */
+  /** Returns the loopback port on which a port of the container is published. */
   published(port: number): number;
-  /** SIGKILL by default; resolves when it has ended where the signal ends it. */
+  /** Sends SIGKILL and waits until the container has exited. */
   kill(): Promise<void>;
   signal(name: string): Promise<void>;
   pause(): Promise<void>;
   unpause(): Promise<void>;
-  /** TERM, then KILL after five seconds. */
+  /** Sends SIGTERM, and SIGKILL after 5 s. */
   stop(): Promise<void>;
-  /** The same container with what it wrote; resolves once it is ready. */
+  /** Starts the stopped container again with its files intact, and waits until it is ready. */
   start(): Promise<void>;
-  /** In the engine's own words, e.g. after it was taken off one. */
+  /** Returns the names of the networks that Docker currently reports for the container. */
   networks(): Promise<readonly string[]>;
-  /** Takes it off a network: what is open falls silent. Its published ports may be others after that. */
+  /** Disconnects the container from a network. Open connections hang, and its published ports may change. */
   leave(network: LabNetwork): Promise<void>;
-  /** Puts it into a network again where it is not; under its names, at an address that may be another. */
+  /** Reconnects the container to a network. It keeps its names, but its address may change. */
   join(network: LabNetwork): Promise<void>;
-  /** Reads addresses and ports anew. */
+  /** Reloads the addresses and published ports from Docker. */
   refresh(): Promise<void>;
   remove(): Promise<void>;
   exec(command: readonly string[]): Promise<{ readonly code: number; readonly output: string }>;
@@ -67,54 +69,55 @@ export interface LabContainer {
 
 const GRACE_SECONDS = 5;
 
-/** Names by which it is found in each of its networks. */
+/** Returns the DNS names of the container in each of its networks. */
 const aliasesOf = ({ part, hostname }: ContainerPlan): string[] => (hostname === undefined ? [part] : [part, hostname]);
 
 /**
  * Starts a container through Testcontainers and waits until it is ready.
- * @throws with the last lines of its log where it ends, or is not ready in time; it is removed then
+ * @throws with the last lines of its log if it exits or is not ready in time; the container is then removed
  */
 export async function startContainer(folder: string, plan: ContainerPlan): Promise<LabContainer> {
   const [client, { GenericContainer }] = await Promise.all([runtimeClient(), import('testcontainers')]);
   const docker = client.container.dockerode;
-  const [first, ...more] = plan.networks;
-  if (first === undefined) throw new Error(`Failed to start ${plan.part}: it has no network. Please report this.`);
+  const [firstNetwork, ...otherNetworks] = plan.networks;
+  if (firstNetwork === undefined) throw new Error(`Failed to start ${plan.part}: it has no network. Please report this.`);
   const log = new LogRing();
   const ports = plan.ends === true ? [] : plan.ports;
-  const seen = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
+  const state = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
 
   async function refresh(id: string): Promise<void> {
     const { NetworkSettings } = await docker.getContainer(id).inspect();
-    for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks)) if (IPAddress !== '') seen.addresses.set(name, IPAddress);
+    for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks))
+      if (IPAddress !== '') state.addresses.set(name, IPAddress);
     for (const port of ports) {
       const bound = NetworkSettings.Ports[`${port}/tcp`]?.[0]?.HostPort;
-      if (bound !== undefined) seen.ports.set(port, Number(bound));
+      if (bound !== undefined) state.ports.set(port, Number(bound));
     }
   }
 
-  /** The end is heard of as it happens, so that nobody waits for what has ended. */
-  function watch(id: string): Promise<number> {
-    seen.alive = true;
+  /** Resolves with the exit code as soon as the container exits, so that no caller waits for a dead container. */
+  function watchExit(id: string): Promise<number> {
+    state.alive = true;
     const ended = docker
       .getContainer(id)
       .wait()
       .then(({ StatusCode }: { readonly StatusCode: number }) => StatusCode)
       .catch(() => -1);
     return ended.then((code) => {
-      seen.alive = false;
+      state.alive = false;
       return code;
     });
   }
 
   const view = {
     addressIn(network: LabNetwork): string {
-      const address = seen.addresses.get(network.name);
+      const address = state.addresses.get(network.name);
       if (address === undefined)
         throw new Error(`Failed to find ${plan.part} in ${network.name}: it has no address there. Please report this.`);
       return address;
     },
     published(port: number): number {
-      const bound = seen.ports.get(port);
+      const bound = state.ports.get(port);
       if (bound === undefined) throw new Error(`Failed to find port ${port} of ${plan.part}: it is not published. Please report this.`);
       return bound;
     },
@@ -127,36 +130,36 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     Object.keys((await docker.getContainer(id).inspect()).NetworkSettings.Networks);
 
   /**
-   * An engine puts a container that joins a second network before it runs into its default one as well: there it would be within reach of
-   * what is not this lab's, and publish its ports wherever that network does.
+   * Docker also adds a container to its default network if it joins a second network before it starts. There, containers outside the
+   * lab could reach it, and its ports would be published on that network's address.
    */
-  async function leaveOthers(id: string): Promise<void> {
+  async function leaveUnplannedNetworks(id: string): Promise<void> {
     const wanted = plan.networks.map(({ name }) => name);
     for (const name of (await networksOf(id)).filter((one) => !wanted.includes(one))) {
       await docker.getNetwork(name).disconnect({ Container: id, Force: true });
     }
   }
 
-  let created: string | undefined;
-  class Planned extends GenericContainer {
+  let createdId: string | undefined;
+  class NetworkedContainer extends GenericContainer {
     protected override async containerCreated(id: string): Promise<void> {
-      created = id;
-      for (const network of more) await joinNetwork(id, network);
-      await leaveOthers(id);
+      createdId = id;
+      for (const network of otherNetworks) await joinNetwork(id, network);
+      await leaveUnplannedNetworks(id);
     }
   }
   const strategy = readyWhen(async (id) => {
-    const ended = watch(id);
+    const ended = watchExit(id);
     await refresh(id);
     if (plan.ends !== true) return untilReady(plan, view, ended);
     await ended;
     await log.complete();
   }, plan.readyTimeoutMs);
-  const generic = new Planned(plan.image)
+  const builder = new NetworkedContainer(plan.image)
     .withName(nameIn(folder, plan.part))
     .withLabels(labelsOf(folder, plan.part))
     .withHostname(plan.hostname ?? plan.part)
-    .withNetworkMode(first.name)
+    .withNetworkMode(firstNetwork.name)
     .withNetworkAliases(...aliasesOf(plan))
     .withCommand([...plan.command])
     .withEnvironment({ ...plan.env })
@@ -166,20 +169,20 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     .withTmpFs({ ...plan.tmpfs })
     .withExposedPorts(...ports)
     .withLogConsumer((stream) => log.follow(stream))
-    // Removal by our own label makes Testcontainers' reaper unnecessary; and it would not know our networks.
+    // The lab removes containers by its own label. Testcontainers' reaper is not needed, and would miss the lab's networks.
     .withAutoCleanup(false)
     .withWaitStrategy(strategy);
-  if (plan.user !== undefined) generic.withUser(plan.user);
-  if (plan.workingDir !== undefined) generic.withWorkingDir(plan.workingDir);
-  if (plan.memory !== undefined) generic.withResourcesQuota({ memory: plan.memory / 1024 });
+  if (plan.user !== undefined) builder.withUser(plan.user);
+  if (plan.workingDir !== undefined) builder.withWorkingDir(plan.workingDir);
+  if (plan.memory !== undefined) builder.withResourcesQuota({ memory: plan.memory / 1024 });
 
   let started: StartedTestContainer;
   try {
-    started = await generic.start();
+    started = await builder.start();
   } catch (cause) {
-    const said = created === undefined ? undefined : await lastWords(docker, created);
-    const why = said?.ended ?? (cause instanceof Error ? cause.message : String(cause));
-    const lines = log.tail() || said?.lines || '(it wrote nothing)';
+    const exitInfo = createdId === undefined ? undefined : await lastWords(docker, createdId);
+    const why = exitInfo?.ended ?? (cause instanceof Error ? cause.message : String(cause));
+    const lines = log.tail() || exitInfo?.lines || '(it wrote nothing)';
     throw new Error(`Failed to start ${plan.part} (${plan.image}): ${why}. Please look at its last lines:\n${lines}`, { cause });
   }
   const id = started.getId();
@@ -187,15 +190,15 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   return {
     id,
     name: started.getName().replace(/^\//, ''),
-    alive: () => seen.alive,
+    alive: () => state.alive,
     logTail: (lines) => log.tail(lines),
     ...view,
-    hasAddressIn: (network) => seen.addresses.has(network.name),
+    hasAddressIn: (network) => state.addresses.has(network.name),
     async kill() {
-      if (!seen.alive) return;
+      if (!state.alive) return;
       await container.kill();
       await container.wait();
-      seen.alive = false;
+      state.alive = false;
     },
     signal: async (name) => void (await container.kill({ signal: name })),
     pause: async () => void (await container.pause()),
@@ -204,16 +207,16 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       if (State.Paused) await container.unpause();
     },
     async stop() {
-      if (!seen.alive) return;
+      if (!state.alive) return;
       const { State } = await container.inspect();
       if (State.Paused) await container.unpause();
       await container.stop({ t: GRACE_SECONDS });
-      seen.alive = false;
+      state.alive = false;
     },
     async start() {
       const since = Math.floor(Date.now() / 1000);
       await container.start();
-      const ended = watch(id);
+      const ended = watchExit(id);
       log.follow(await client.container.logs(container, { since, stdout: true, stderr: true, follow: true }));
       await refresh(id);
       await untilReady(plan, view, ended);
@@ -229,7 +232,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     },
     refresh: () => refresh(id),
     async remove() {
-      seen.alive = false;
+      state.alive = false;
       await container.remove({ force: true, v: true });
     },
     async exec(command) {

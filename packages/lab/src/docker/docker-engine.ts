@@ -20,47 +20,53 @@ import { startRedisContainer } from './redis-container.js';
 import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
 import { surroundDockerNode } from './surround-node.js';
 
-/** The engine publishes ports through the network whose name comes first: of a node that is its own, so that it can lose this one alone. */
-const FRONT = 'front';
+/**
+ * The name of the shared network. Docker publishes a container's ports through the network whose name sorts first. For a node that is its
+ * private network, so a fault can cut it from the shared one alone.
+ */
+const SHARED_NETWORK = 'front';
 
-async function build(plan: LabPlan, docker: Docker, images: LabImages, warden: Warden): Promise<RunningLab> {
+/** Creates the networks and starts the stores, the providers, the nodes' proxies and the balancer. */
+async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden: Warden): Promise<RunningLab> {
   const { secrets } = plan;
   const specs = [plan.spec.staging, ...plan.spec.nodes];
   const { dir } = warden;
-  const [front, ...own] = await Promise.all([FRONT, ...specs.map(({ id }) => id)].map((part) => makeNetwork(docker, dir, part)));
+  const [front, ...nodeNetworks] = await Promise.all(
+    [SHARED_NETWORK, ...specs.map(({ id }) => id)].map((part) => makeNetwork(docker, dir, part)),
+  );
   if (front === undefined) throw new Error('Failed to start the lab: it has no network. Please report this.');
   if (!(await canBind(front.gateway))) {
     throw new Error(
       `Failed to start the lab: this machine has no address in the networks of its container engine (${front.gateway}), as with Docker Desktop or a rootless engine. Please use --engine native.`,
     );
   }
-  const ground = { warden, front };
+  const context = { warden, front };
   const password = randomBytes(24).toString('hex');
   const [{ mysql, tables }, redis, upstreams] = await Promise.all([
-    startMysqlContainer(ground, { name: 'mysql', image: images.database, reachedFrom: own }, password).then(async (server) => {
-      const made = await plan.nodeKind.tables(plan.spec, server, warden);
-      await server.script(serverSeed(plan.spec, secrets, made));
-      return { mysql: server, tables: made };
+    startMysqlContainer(context, { name: 'mysql', image: images.database, reachedFrom: nodeNetworks }, password).then(async (server) => {
+      const tablesSql = await plan.nodeKind.tables(plan.spec, server, warden);
+      await server.script(serverSeed(plan.spec, secrets, tablesSql));
+      return { mysql: server, tables: tablesSql };
     }),
-    startRedisContainer(ground, { name: 'redis', image: images.cache, reachedFrom: own }),
+    startRedisContainer(context, { name: 'redis', image: images.cache, reachedFrom: nodeNetworks }),
     startUpstreams(warden, upstreamNames(plan.spec)),
   ]);
-  const shared = { ground, plan, image: images.node.image, mysql, redis, upstreams };
+  const shared = { context, plan, image: images.node.image, mysql, redis, upstreams };
   const [staging, ...nodes] = await Promise.all(
     specs.map((spec, index) => {
-      const network = own[index];
+      const network = nodeNetworks[index];
       if (network === undefined) throw new Error(`Failed to start the lab: ${spec.id} has no network. Please report this.`);
       return surroundDockerNode(spec, network, shared);
     }),
   );
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const behind = balancerUpstreams(plan.spec, nodes, front.gateway);
+  const nodeUpstreams = balancerUpstreams(plan.spec, nodes, front.gateway);
   const header = plan.upstreamHeader === undefined ? {} : { header: plan.upstreamHeader };
-  const balancer = await startBalancerContainer(ground, { image: images.balancer, upstreams: behind, ...header });
-  const every = [...nodes, staging];
+  const balancer = await startBalancerContainer(context, { image: images.balancer, upstreams: nodeUpstreams, ...header });
+  const allNodes = [...nodes, staging];
   return assembleLab({
     engine: 'docker',
-    // The stores see nodes under addresses that the engine chose.
+    // The stores see each node under an address that Docker chose.
     plan: { ...plan, spec: { ...plan.spec, nodes: nodes.map(({ spec }) => spec), staging: staging.spec } },
     warden,
     mysql,
@@ -73,9 +79,9 @@ async function build(plan: LabPlan, docker: Docker, images: LabImages, warden: W
     closing: [balancer, mysql, redis],
     ending: () => removeOwn(docker, dir),
     async secondMysql(node, name) {
-      const network = own[specs.findIndex(({ id }) => id === node.spec.id)];
+      const network = nodeNetworks[specs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);
-      const server = await startMysqlContainer(ground, { name, image: images.database, reachedFrom: [network] }, password);
+      const server = await startMysqlContainer(context, { name, image: images.database, reachedFrom: [network] }, password);
       const wire = await startWire({
         name: `${node.spec.id}->${name}`,
         to: server.endpointIn(network),
@@ -97,7 +103,7 @@ async function build(plan: LabPlan, docker: Docker, images: LabImages, warden: W
       redis,
       balancer,
       node(id) {
-        const found = every.find((node) => node.spec.id === id);
+        const found = allNodes.find((node) => node.spec.id === id);
         if (found === undefined) throw new Error(`Failed to find the node ${id}: the lab has none of that id. Please use one of its own.`);
         return found;
       },
@@ -105,19 +111,22 @@ async function build(plan: LabPlan, docker: Docker, images: LabImages, warden: W
   });
 }
 
-const REMOTE = 'it runs on another machine, where its networks are out of reach. Please use --engine native, or unset DOCKER_HOST';
+const REMOTE_ENGINE_REASON =
+  'it runs on another machine, where its networks are out of reach. Please use --engine native, or unset DOCKER_HOST';
 
-/** What speaks against this engine, though it answers. */
-async function unfit(docker: Docker): Promise<string | undefined> {
+/** Returns why a responding Docker engine cannot run a lab, or undefined if it can. */
+async function findEngineProblem(docker: Docker): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'its networks are out of reach on this system. Please use --engine native';
   const { OperatingSystem, SecurityOptions, OSType } = await docker.info();
   if (OSType !== 'linux') return `it runs ${OSType} containers. Please switch it to linux`;
-  const hidden = OperatingSystem === 'Docker Desktop' || (SecurityOptions ?? []).some((one: string) => one.includes('rootless'));
-  if (hidden) return 'its networks are out of reach of this machine (Docker Desktop or rootless). Please use --engine native';
-  return (await hasRemoteBridge(docker)) ? REMOTE : undefined;
+  const hasHiddenNetworks =
+    OperatingSystem === 'Docker Desktop' || (SecurityOptions ?? []).some((option: string) => option.includes('rootless'));
+  if (hasHiddenNetworks) return 'its networks are out of reach of this machine (Docker Desktop or rootless). Please use --engine native';
+  return (await hasRemoteBridge(docker)) ? REMOTE_ENGINE_REASON : undefined;
 }
 
-async function connected(): Promise<Docker | string> {
+/** Returns the Docker client, or the reason why there is none. */
+async function tryConnect(): Promise<Docker | string> {
   try {
     return await connectDocker();
   } catch (error) {
@@ -126,14 +135,14 @@ async function connected(): Promise<Docker | string> {
   }
 }
 
-/** Every part in a container of its own, through Testcontainers; wires and providers stay in processes of this machine. */
+/** Runs the nodes, stores and balancer in containers, through Testcontainers. The TCP proxies and fake providers stay on the host. */
 export const dockerEngine: Engine = {
   name: 'docker',
   async available(choices: ContainerChoices = {}) {
-    if (await isRemoteHost(process.env['DOCKER_HOST'])) return REMOTE;
-    const docker = await connected();
+    if (await isRemoteHost(process.env['DOCKER_HOST'])) return REMOTE_ENGINE_REASON;
+    const docker = await tryConnect();
     if (typeof docker === 'string') return docker;
-    const why = await unfit(docker);
+    const why = await findEngineProblem(docker);
     if (why !== undefined) return why;
     try {
       await chooseImages(docker, choices);
@@ -156,7 +165,7 @@ export const dockerEngine: Engine = {
     const warden = await startWarden();
     await markFolder(warden.dir);
     try {
-      return await build(plan, docker, images, warden);
+      return await buildLab(plan, docker, images, warden);
     } catch (error) {
       await removeOwn(docker, warden.dir);
       await warden.release();

@@ -15,44 +15,44 @@ import type { Ground } from './surroundings.js';
 /** Where a node listens in its container. */
 export const NODE_PORT = 8080;
 
-/** Nobody listens there. */
-const NOWHERE: Endpoint = { host: LOOPBACK, port: 1 };
+/** A closed port, used as the address of a node that has none. */
+const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egress'> {
   readonly lab: LabSpec;
   readonly kind: NodeKind;
   readonly spec: SpecNode;
   readonly image: string;
-  /** Its own: its way to the stores, and the client's to it. */
+  /** The node's private network, which carries its traffic to the stores and from clients. */
   readonly network: LabNetwork;
-  /** The one it shares with the balancer; undefined: it is behind none. */
+  /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
   readonly setup: Parameters<typeof writeHome>[1];
   readonly sessionSecret: string;
 }
 
-/** How faults lay hands on a node's container. */
+/** Gives faults access to a node's container. */
 export interface NodeContainer {
-  /** Its own: its way to the stores, and the client's to it. */
+  /** The node's private network, which carries its traffic to the stores and from clients. */
   readonly network: LabNetwork;
-  /** The one it shares with the balancer; undefined: it is behind none. */
+  /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
-  /** Throws where it has never been started. */
+  /** Returns the container, and throws if it has never been started. */
   container(): LabContainer;
-  /** How its container is started besides what its setup says; takes effect at the next start. */
+  /** Additional container settings. A change takes effect at the next start. */
   readonly extras: NodeExtras;
-  /** Leads its wires to where it is now. */
+  /** Points the node's TCP proxies at the container's current addresses. */
   follow(): void;
 }
 
 export interface NodeExtras {
   env?: Readonly<Record<string, string>>;
   tmpfs?: Readonly<Record<string, string>>;
-  /** Megabytes; beyond them the kernel ends a process of it. */
+  /** The memory limit in megabytes, above which the kernel kills a process of the container. */
   memory?: number;
-  /** Its HOME cannot be written. */
+  /** Mounts the node's home directory read-only. */
   readOnlyHome?: boolean;
-  /** It is meant to end while it starts. */
+  /** Whether the node is expected to exit during startup. */
   ends?: boolean;
 }
 
@@ -64,66 +64,66 @@ export function homeOf(folder: string, node: SpecNode): string {
   return path.join(folder, 'nodes', node.id);
 }
 
-/** Files written by the container must be ours to remove. */
-function ourselves(): string | undefined {
+/** Returns `UID:GID` of this process. The container runs as that user, so that the lab can delete the files it writes. */
+function currentUser(): string | undefined {
   const [user, group] = [process.getuid?.(), process.getgid?.()];
   return user === undefined || group === undefined ? undefined : `${user}:${group}`;
 }
 
-/** Lower case for some libraries, upper case for others; https too, so that no node of a lab talks to the world. */
-function proxies(url: string): Readonly<Record<string, string>> {
+/** Libraries differ in the case that they read. HTTPS is proxied too, so that no node can reach the internet. */
+function proxyVariables(url: string): Readonly<Record<string, string>> {
   return { HTTP_PROXY: url, http_proxy: url, HTTPS_PROXY: url, https_proxy: url };
 }
 
-/** A node in a container of its own; it does not run yet. */
-export function createDockerNode(ground: Ground, options: DockerNodeOptions): DockerNode {
+/** Creates a lab node that runs in its own container. It does not start the node. */
+export function createDockerNode(context: Ground, options: DockerNodeOptions): DockerNode {
   const { spec, home, wires, egress, network, front } = options;
   const setup = createEdits(options.setup);
   const extras: NodeExtras = {};
   let container: LabContainer | undefined;
 
-  /** In a network of its own; of one that is meant to end, and was over before its address could be asked for, nowhere. */
-  function targetIn(where: LabNetwork): Endpoint {
-    if (container === undefined || (!container.alive() && !container.hasAddressIn(where))) return NOWHERE;
-    return { host: container.addressIn(where), port: NODE_PORT };
+  /** Returns the node's address in a network, or a closed port if the container exited before its address could be read. */
+  function endpointIn(labNetwork: LabNetwork): Endpoint {
+    if (container === undefined || (!container.alive() && !container.hasAddressIn(labNetwork))) return CLOSED_ENDPOINT;
+    return { host: container.addressIn(labNetwork), port: NODE_PORT };
   }
 
   function follow(): void {
     if (container === undefined) return;
     if (container.alive()) wires.client.retarget({ host: LOOPBACK, port: container.published(NODE_PORT) });
-    wires.balancer.retarget(targetIn(front ?? network));
+    wires.balancer.retarget(endpointIn(front ?? network));
   }
 
-  const user = ourselves();
+  const user = currentUser();
   const node: DockerNode = {
     spec,
     home,
     get own() {
-      return targetIn(network);
+      return endpointIn(network);
     },
     url: `http://${LOOPBACK}:${wires.client.port}`,
     wires,
     egress,
     setup,
     async start() {
-      const now = setup.current();
-      await writeHome(home, now, options.sessionSecret);
+      const currentSetup = setup.current();
+      await writeHome(home, currentSetup, options.sessionSecret);
       const launch = await options.kind.contained({
         id: spec.id,
         home,
         port: NODE_PORT,
         contract: options.lab.contract,
-        release: now.release ?? options.lab.release,
-        quirks: now.quirks,
+        release: currentSetup.release ?? options.lab.release,
+        quirks: currentSetup.quirks,
       });
       await container?.remove();
-      container = await startContainer(ground.warden.dir, {
+      container = await startContainer(context.warden.dir, {
         part: spec.id,
         hostname: `${spec.id}.internal`,
         image: options.image,
         networks: front === undefined ? [network] : [network, front],
         command: launch.command,
-        env: { HOME: home, ...proxies(egress.url), ...launch.env, ...extras.env },
+        env: { HOME: home, ...proxyVariables(egress.url), ...launch.env, ...extras.env },
         binds: [...launch.mounts.map((mount) => ({ path: mount })), { path: home, writable: extras.readOnlyHome !== true }],
         ports: [NODE_PORT],
         readyTimeoutMs: launch.readyTimeoutMs,
@@ -143,7 +143,7 @@ export function createDockerNode(ground: Ground, options: DockerNodeOptions): Do
     thaw: async () => container?.unpause(),
     log: () => container?.logTail() ?? '',
     async close() {
-      await Promise.all([...Object.values(wires), egress].map((one) => one.close()));
+      await Promise.all([...Object.values(wires), egress].map((proxy) => proxy.close()));
     },
     docker: {
       network,

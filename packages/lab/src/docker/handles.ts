@@ -3,12 +3,12 @@ import type { Docker } from './connect.js';
 import type { DockerNode } from './docker-node.js';
 import type { StoreContainer } from './store-container.js';
 
-/** What only a lab in containers has; the faults that only containers give reach for it. */
+/** The containers of a lab on the docker engine, for faults that act on containers or their networks. */
 export interface DockerHandles {
   readonly docker: Docker;
   readonly mysql: StoreContainer;
   readonly redis: StoreContainer;
   readonly balancer: BalancerContainer;
-  /** By canonical id. */
+  /** Returns the node with that id. */
   node(id: string): DockerNode;
 }

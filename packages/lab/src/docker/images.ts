@@ -2,11 +2,11 @@ import type { ContainerChoices } from '../lab-options.js';
 import { byScript } from '../process/package-files.js';
 import type { Docker } from './connect.js';
 
-/** What a container is for. */
+/** The programs for which a lab can need an image. */
 export const ROLES = ['mysql', 'mariadb', 'redis', 'valkey', 'nginx', 'haproxy', 'node', 'aisbf'] as const;
 export type Role = (typeof ROLES)[number];
 
-/** Public images, taken where nothing else is said and a registry is reached. */
+/** The default image for each role. */
 export const PUBLIC_IMAGES: Readonly<Record<Role, string>> = {
   mysql: 'mysql:8.4',
   mariadb: 'mariadb:11',
@@ -18,8 +18,8 @@ export const PUBLIC_IMAGES: Readonly<Record<Role, string>> = {
   aisbf: 'python:3.11-slim',
 };
 
-/** Tag of the stand-ins that `npm run images` makes, without the version. */
-const STAND_IN = 'aisbf-check/';
+/** The tag prefix of the local substitutes that `npm run images` builds for machines without a registry. */
+const SUBSTITUTE_TAG_PREFIX = 'aisbf-check/';
 
 export interface ChosenImage {
   readonly role: Role;
@@ -35,55 +35,55 @@ export interface LabImages {
 
 export class ImageMissing extends Error {}
 
-/** The variable that names the image of a role. */
+/** Returns the name of the environment variable that overrides a role's image. */
 export function imageVariable(role: Role): string {
   return `AISBF_CHECK_IMAGE_${role.toUpperCase()}`;
 }
 
-function nameOf(tag: string): string {
+function withDefaultTag(tag: string): string {
   return tag.includes(':') ? tag : `${tag}:latest`;
 }
 
-/** What is set for a role; undefined where nothing is. */
-function setImage(role: Role, choices: ContainerChoices): string | undefined {
-  const set = choices.images?.[role] ?? process.env[imageVariable(role)];
-  return set === '' ? undefined : set;
+/** Returns the image that an option or an environment variable sets for a role, if any. */
+function configuredImage(role: Role, choices: ContainerChoices): string | undefined {
+  const image = choices.images?.[role] ?? process.env[imageVariable(role)];
+  return image === '' ? undefined : image;
 }
 
-/** What is set for a role, or what this machine has of it. */
+/** Returns a role's image if it is present locally: the configured one or, if none is configured, the default or a substitute. */
 function localImage(role: Role, choices: ContainerChoices, tags: readonly string[]): string | undefined {
-  const set = setImage(role, choices);
-  if (set !== undefined) return tags.includes(nameOf(set)) ? set : undefined;
+  const configured = configuredImage(role, choices);
+  if (configured !== undefined) return tags.includes(withDefaultTag(configured)) ? configured : undefined;
   if (tags.includes(PUBLIC_IMAGES[role])) return PUBLIC_IMAGES[role];
-  return tags.find((tag) => tag.startsWith(`${STAND_IN}${role}:`));
+  return tags.find((tag) => tag.startsWith(`${SUBSTITUTE_TAG_PREFIX}${role}:`));
 }
 
-async function pulled(docker: Docker, image: string): Promise<void> {
+async function pullImage(docker: Docker, image: string): Promise<void> {
   const stream = await docker.pull(image);
   await new Promise<void>((resolve, reject) => docker.modem.followProgress(stream, (error) => (error ? reject(error) : resolve())));
 }
 
 /**
- * The first of these roles that this machine has; the first of all from a registry where it has none. Where an image is set for one of them,
- * it is that one and no other.
+ * Picks the first of these alternative roles whose image is present locally, or else pulls the image of the first.
+ * If an image is configured for any of them, only the configured roles are considered.
  */
-async function choose<R extends Role>(
+async function chooseImage<R extends Role>(
   docker: Docker,
   roles: readonly R[],
   choices: ContainerChoices,
   tags: readonly string[],
 ): Promise<{ readonly role: R; readonly image: string }> {
-  const set = roles.filter((role) => setImage(role, choices) !== undefined);
-  const wanted = set.length > 0 ? set : roles;
-  for (const role of wanted) {
+  const configuredRoles = roles.filter((role) => configuredImage(role, choices) !== undefined);
+  const candidates = configuredRoles.length > 0 ? configuredRoles : roles;
+  for (const role of candidates) {
     const image = localImage(role, choices, tags);
     if (image !== undefined) return { role, image };
   }
-  const [role] = wanted;
+  const [role] = candidates;
   if (role === undefined) throw new ImageMissing('no role was given. Please report this');
-  const image = setImage(role, choices) ?? PUBLIC_IMAGES[role];
+  const image = configuredImage(role, choices) ?? PUBLIC_IMAGES[role];
   try {
-    await pulled(docker, image);
+    await pullImage(docker, image);
     return { role, image };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
@@ -95,15 +95,16 @@ async function choose<R extends Role>(
 }
 
 /**
- * The image of every part: as set, else the public one where it is here, else a stand-in, else the public one from its registry. Where
- * no database is chosen, MariaDB serves as well as MySQL.
- * @throws ImageMissing, to be finished by a full stop
+ * Chooses the image of each component. The order of preference is the configured image, the default image if it is present, a local
+ * substitute, and the default image pulled from its registry. If no database is chosen, MariaDB can replace MySQL.
+ * @throws ImageMissing, whose message lacks the final full stop
  */
 export async function chooseImages(docker: Docker, choices: ContainerChoices): Promise<LabImages> {
   const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-  const pick = <R extends Role>(...roles: readonly R[]) => choose(docker, roles, choices, tags);
+  const pick = <R extends Role>(...roles: readonly R[]) => chooseImage(docker, roles, choices, tags);
   const database = choices.database === undefined ? pick('mysql', 'mariadb') : pick(choices.database);
   const cache = choices.cache === undefined ? pick('redis', 'valkey') : pick(choices.cache);
-  const images = await Promise.all([database, cache, pick(choices.balancer ?? 'nginx'), pick(choices.node ?? 'node')]);
-  return { database: images[0], cache: images[1], balancer: images[2], node: images[3] };
+  const pendingImages = [database, cache, pick(choices.balancer ?? 'nginx'), pick(choices.node ?? 'node')] as const;
+  const [databaseImage, cacheImage, balancer, node] = await Promise.all(pendingImages);
+  return { database: databaseImage, cache: cacheImage, balancer, node };
 }

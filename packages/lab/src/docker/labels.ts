@@ -1,16 +1,16 @@
 import path from 'node:path';
 
-/** On every container and network of a lab; its value is the lab's folder. */
+/** Every container and network of a lab has this Docker label. Its value is the lab's folder. */
 export const LAB_LABEL = 'dev.aisbf-check.lab';
 
-/** What a container is in its lab, for a person. */
+/** This label names the component that a container runs, for people who list containers. */
 export const PART_LABEL = 'dev.aisbf-check.part';
 
 export function labelsOf(folder: string, part: string): Record<string, string> {
   return { [LAB_LABEL]: folder, [PART_LABEL]: part };
 }
 
-/** Names in the engine are the machine's: the folder's own makes them unique. */
+/** Returns the Docker name of a container or network. Names are global to the machine, so they include the lab's folder name. */
 export function nameIn(folder: string, part: string): string {
   return `${path.basename(folder)}-${part}`;
 }

@@ -2,7 +2,7 @@ import type { Docker } from './connect.js';
 
 const LAST_LINES = 20;
 
-/** Of a container that ended before anybody listened to it; undefined where it is gone already. */
+/** Reads the exit reason and last log lines of a container that failed before its log was followed. Returns undefined if it is gone. */
 export async function lastWords(docker: Docker, id: string): Promise<{ readonly ended?: string; readonly lines: string } | undefined> {
   try {
     const container = docker.getContainer(id);
@@ -13,11 +13,11 @@ export async function lastWords(docker: Docker, id: string): Promise<{ readonly 
   }
 }
 
-/** The engine sends each piece of a log behind eight bytes: which stream, and how long it is. */
+/** Docker prefixes each piece of a log with an 8-byte header, which holds the stream type and the length. */
 function withoutFrames(log: Buffer): string {
   const pieces: string[] = [];
-  for (let at = 0; at + 8 <= log.length; at += 8 + log.readUInt32BE(at + 4)) {
-    pieces.push(log.toString('utf8', at + 8, at + 8 + log.readUInt32BE(at + 4)));
+  for (let offset = 0; offset + 8 <= log.length; offset += 8 + log.readUInt32BE(offset + 4)) {
+    pieces.push(log.toString('utf8', offset + 8, offset + 8 + log.readUInt32BE(offset + 4)));
   }
   return pieces.join('').trimEnd();
 }

@@ -6,34 +6,34 @@ import { isAbandoned } from '../process/lab-folder.js';
 import { connectDocker, type Docker } from './connect.js';
 import { labsIn, removeLabelled, removeLeftovers } from './remove-labelled.js';
 
-/** Says in a lab's folder that the engine holds something of it, to whoever ends it. */
-const MARK = 'docker';
+/** A file of this name in a lab's folder tells the cleanup that the lab has containers or networks in Docker. */
+const MARKER_FILE = 'docker';
 
-const markOf = (folder: string): string => path.join(folder, MARK);
+const markerPath = (folder: string): string => path.join(folder, MARKER_FILE);
 
-/** Before the first container or network of a lab is made. */
+/** Marks a lab as using Docker. Call it before creating the lab's first container or network. */
 export async function markFolder(folder: string): Promise<void> {
-  await writeFile(markOf(folder), '');
+  await writeFile(markerPath(folder), '');
 }
 
-/** By the owner itself. */
+/** Removes the containers and networks of a lab that this process started. */
 export async function removeOwn(docker: Docker, folder: string): Promise<void> {
   await removeLabelled(docker, folder);
-  await rm(markOf(folder), { force: true });
+  await rm(markerPath(folder), { force: true });
 }
 
-/** For whoever ends the lab of an owner that died. An engine that no longer answers is left to `sweepDocker`. */
+/** Removes the containers and networks of a lab whose process has died. If Docker does not respond, a later `sweepDocker` does it. */
 export async function removeMarked(folder: string): Promise<void> {
-  if (!existsSync(markOf(folder))) return;
+  if (!existsSync(markerPath(folder))) return;
   const docker = await connectDocker().catch(() => undefined);
   if (docker === undefined) return;
   await removeLeftovers(docker, folder);
-  // What the owner asked for in its last moment may be made only now.
+  // Docker may still be creating what the process requested just before it died.
   await sleep(1000);
   await removeLeftovers(docker, folder);
 }
 
-/** Removes what labs of dead owners left in the engine; a neighbour's living lab is left alone. */
+/** Removes the containers and networks of all labs whose process has died. Running labs are not touched. */
 export async function sweepDocker(docker: Docker): Promise<void> {
   const folders = (await labsIn(docker)).filter(isAbandoned);
   await Promise.all(folders.map((folder) => removeLeftovers(docker, folder)));

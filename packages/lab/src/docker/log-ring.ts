@@ -2,33 +2,33 @@ import { finished } from 'node:stream/promises';
 
 const MAX_LINES = 200;
 
-/** The last lines of a container, kept here so that they can be read after it is gone. */
+/** Keeps the last lines of a container's log in memory, so that they can be read after the container is removed. */
 export class LogRing {
   #lines: string[] = [];
-  #rest = '';
-  #read: Promise<void> = Promise.resolve();
+  #partialLine = '';
+  #streamsEnded: Promise<void> = Promise.resolve();
 
-  /** Reads on until the stream ends. */
+  /** Collects the stream's lines until it ends. */
   follow(stream: NodeJS.ReadableStream): void {
     stream.on('data', (chunk: Buffer | string) => this.#add(chunk.toString()));
-    // The engine hangs up when a container is removed; what was read is kept.
+    // Docker breaks the connection when a container is removed. The lines read so far are kept.
     stream.on('error', () => undefined);
     const read = finished(stream).catch(() => undefined);
-    this.#read = Promise.all([this.#read, read]).then(() => undefined);
+    this.#streamsEnded = Promise.all([this.#streamsEnded, read]).then(() => undefined);
   }
 
-  /** When all that was followed is read to its end: what a container said last comes after the news that it ended. */
+  /** Waits until every followed stream has ended. A container's last lines can arrive after its exit is reported. */
   async complete(): Promise<void> {
-    await this.#read;
+    await this.#streamsEnded;
   }
 
   tail(lines = 20): string {
-    return [...this.#lines, ...(this.#rest === '' ? [] : [this.#rest])].slice(-lines).join('\n');
+    return [...this.#lines, ...(this.#partialLine === '' ? [] : [this.#partialLine])].slice(-lines).join('\n');
   }
 
   #add(text: string): void {
-    const parts = (this.#rest + text).split('\n');
-    this.#rest = parts.pop() ?? '';
+    const parts = (this.#partialLine + text).split('\n');
+    this.#partialLine = parts.pop() ?? '';
     this.#lines = [...this.#lines, ...parts.map((line) => line.trimEnd())].slice(-MAX_LINES);
   }
 }

@@ -7,13 +7,13 @@ import type { Ground, Part } from './surroundings.js';
 
 const READY_TIMEOUT_MS = 30_000;
 
-/** Starts Redis or Valkey; nothing is kept on disk. */
-export async function startRedisContainer(ground: Ground, part: Part): Promise<RedisServer & StoreContainer> {
-  const store = await startStore(ground, part, {
+/** Starts Redis or Valkey in a container, without persistence. */
+export async function startRedisContainer(context: Ground, part: Part): Promise<RedisServer & StoreContainer> {
+  const store = await startStore(context, part, {
     port: REDIS_PORT,
     command: storeSettings(part.image.role),
     readyTimeoutMs: READY_TIMEOUT_MS,
-    ready: async (at) => (await sendRedis(part.name, () => at)(0, 'PING')) === 'PONG',
+    ready: async (endpoint) => (await sendRedis(part.name, () => endpoint)(0, 'PING')) === 'PONG',
   });
   const commandIn = sendRedis(part.name, () => store.endpoint);
   return { ...store, commandIn, command: (...args) => commandIn(0, ...args) };

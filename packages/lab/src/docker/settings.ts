@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dockerPath } from '../process/package-files.js';
 import type { Role } from './images.js';
 
-/** The text of a file in the package's `docker` folder. */
+/** Reads a file from the package's `docker` folder. */
 export function dockerFile(name: string): string {
   return readFileSync(dockerPath(name), 'utf8');
 }
@@ -14,7 +14,7 @@ const FILES: Partial<Record<Role, readonly [server: string, file: string]>> = {
   valkey: ['valkey-server', 'redis.args'],
 };
 
-/** The command of a store's container: its settings, one a line; lines that begin with # say why. */
+/** Returns the command line of a database or cache container. The arguments come from a file with one setting per line and `#` comments. */
 export function storeSettings(role: Role): readonly string[] {
   const [server, file] = FILES[role] ?? [];
   if (server === undefined || file === undefined)

@@ -5,50 +5,50 @@ import { type ContainerPlan, type LabContainer, startContainer } from './contain
 import type { LabNetwork } from './networks.js';
 import type { Ground, Part } from './surroundings.js';
 
-/** A store in a container, at one address for clients however often it is started. */
+/** A store (MySQL or Redis) in a container. Clients reach it through a TCP proxy whose address stays the same across restarts. */
 export interface StoreContainer {
   readonly container: LabContainer;
-  /** On loopback, for clients. */
+  /** The loopback address for clients. */
   readonly endpoint: Endpoint;
-  /** Where the wire of a node leads. */
+  /** Returns the store's address in a node's network. */
   endpointIn(network: LabNetwork): Endpoint;
-  /** Called when the store may be elsewhere. */
+  /** Registers a listener that is called when the store's addresses may have changed. */
   onMoved(listener: () => void): void;
-  /** After its networks were changed: leads all wires to where it is now. */
+  /** Points all proxies at the store's current addresses. Call it after changing the container's networks. */
   moved(): Promise<void>;
   stop(): Promise<void>;
   start(): Promise<void>;
   freeze(): Promise<void>;
   thaw(): Promise<void>;
-  /** Closes what is in this process; the container is the lab's. */
+  /** Closes the proxy. The lab removes the container separately. */
   close(): Promise<void>;
 }
 
 export interface StorePlan extends Pick<ContainerPlan, 'command' | 'env' | 'tmpfs' | 'readyTimeoutMs'> {
   readonly port: number;
-  /** Whether it answers there. */
-  ready(at: Endpoint): Promise<boolean>;
+  /** Whether the store responds at that address. */
+  ready(endpoint: Endpoint): Promise<boolean>;
 }
 
-/** Starts a store, published on loopback and within reach of each node's network. */
-export async function startStore(ground: Ground, part: Part, plan: StorePlan): Promise<StoreContainer> {
+/** Starts a store that clients can reach on loopback, and nodes through their own networks. */
+export async function startStore(context: Ground, part: Part, plan: StorePlan): Promise<StoreContainer> {
   const { port, ready, ...rest } = plan;
-  const container = await startContainer(ground.warden.dir, {
+  const container = await startContainer(context.warden.dir, {
     ...rest,
     part: part.name,
     image: part.image.image,
-    networks: [ground.front, ...part.reachedFrom],
+    networks: [context.front, ...part.reachedFrom],
     ports: [port],
-    ready: (view) => ready({ host: view.addressIn(ground.front), port }),
+    ready: (view) => ready({ host: view.addressIn(context.front), port }),
   });
-  // Past the published port: that may lead through a node's network, and clients would look like that node. Addresses change when it
-  // starts; those of the cluster file do not.
-  const reached = (): Endpoint => ({ host: container.addressIn(ground.front), port });
-  const wire = await startWire({ name: `client->${part.name}`, to: reached() });
+  // The proxy avoids the published port, which may lead through a node's network and make clients look like that node.
+  // The container's address changes at each start, but the proxy's address in the cluster file does not.
+  const currentEndpoint = (): Endpoint => ({ host: container.addressIn(context.front), port });
+  const wire = await startWire({ name: `client->${part.name}`, to: currentEndpoint() });
   const listeners = new Set<() => void>();
   async function moved(): Promise<void> {
     await container.refresh();
-    wire.retarget(reached());
+    wire.retarget(currentEndpoint());
     for (const listener of listeners) listener();
   }
   return {

@@ -1,3 +1,3 @@
-/** Where the stores listen in their containers. */
+/** The ports on which MySQL and Redis listen inside their containers. */
 export const DATABASE_PORT = 3306;
 export const REDIS_PORT = 6379;

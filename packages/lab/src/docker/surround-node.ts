@@ -13,8 +13,9 @@ import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
 import type { Ground } from './surroundings.js';
 
+/** The components that all nodes of a lab in containers share. */
 export interface DockerShared {
-  readonly ground: Ground;
+  readonly context: Ground;
   readonly plan: LabPlan;
   readonly image: string;
   readonly mysql: StoreContainer;
@@ -22,29 +23,29 @@ export interface DockerShared {
   readonly upstreams: Upstreams;
 }
 
-/** Nobody listens there: where a wire leads before its node has an address. */
-const NOWHERE: Endpoint = { host: LOOPBACK, port: 1 };
+/** A closed port, which is a proxy's target until its node has an address. */
+const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 /**
- * Lays a node's wires and its way out. They run in this process and listen on this machine's address in the node's own network; from
- * there they dial on to the stores, which can so tell nodes apart by that address.
+ * Creates a container node with its TCP proxies ("wires") and its outbound HTTP proxy. The proxies run in this process. Those to the
+ * stores connect from the host's address in the node's private network, so the stores can identify each node by that address.
  */
 export async function surroundDockerNode(spec: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
-  const { ground, plan } = shared;
+  const { context, plan } = shared;
   const listen = network.gateway;
-  const toStore = async (name: string, store: StoreContainer) => {
+  const startStoreWire = async (name: string, store: StoreContainer) => {
     const wire = await startWire({ name: `${spec.id}->${name}`, to: store.endpointIn(network), from: listen, listen });
     store.onMoved(() => wire.retarget(store.endpointIn(network)));
     return wire;
   };
   const [client, balancer, mysql, redis, egress] = await Promise.all([
-    startWire({ name: `client->${spec.id}`, to: NOWHERE }),
-    startWire({ name: `balancer->${spec.id}`, to: NOWHERE, listen: ground.front.gateway }),
-    toStore('mysql', shared.mysql),
-    toStore('redis', shared.redis),
+    startWire({ name: `client->${spec.id}`, to: CLOSED_ENDPOINT }),
+    startWire({ name: `balancer->${spec.id}`, to: CLOSED_ENDPOINT, listen: context.front.gateway }),
+    startStoreWire('mysql', shared.mysql),
+    startStoreWire('redis', shared.redis),
     startEgress({ node: spec.id, hosts: hostsOf(spec, { spec: plan.spec, upstreams: shared.upstreams }), listen }),
   ]);
-  const home = homeOf(ground.warden.dir, spec);
+  const home = homeOf(context.warden.dir, spec);
   const setup = buildSetup(plan.spec, spec, {
     folder: `${home}/.aisbf`,
     port: NODE_PORT,
@@ -55,14 +56,14 @@ export async function surroundDockerNode(spec: SpecNode, network: LabNetwork, sh
     globalTokens: globalTokensOf(plan.spec, plan.secrets, spec.environment),
     dashboardPassword: plan.secrets.dashboard,
   });
-  return createDockerNode(ground, {
+  return createDockerNode(context, {
     lab: plan.spec,
     kind: plan.nodeKind,
     // The stores see it under this address.
     spec: { ...spec, host: listen },
     image: shared.image,
     network,
-    front: spec.environment === plan.spec.staging.environment ? undefined : ground.front,
+    front: spec.environment === plan.spec.staging.environment ? undefined : context.front,
     home,
     wires: { client, balancer, mysql, redis },
     egress,

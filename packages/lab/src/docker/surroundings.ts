@@ -2,18 +2,18 @@ import type { Warden } from '../process/warden.js';
 import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';
 
-/** What starting any container of a lab takes. */
+/** The shared resources that are needed to start any container of a lab. */
 export interface Ground {
   readonly warden: Warden;
-  /** Stores, balancer and the nodes behind it: `http://aisbf-1.internal:8080` and so on, as in the playbook. */
+  /** The network of the stores, the balancer and its nodes. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
 }
 
-/** A part that runs from one image. */
+/** A component of the lab that runs from one image. */
 export interface Part {
-  /** Name in the lab. */
+  /** The component's name in the lab, such as `mysql`. */
   readonly name: string;
   readonly image: ChosenImage;
-  /** Networks of the nodes that are to reach it. */
+  /** The networks of the nodes that must be able to reach it. */
   readonly reachedFrom: readonly LabNetwork[];
 }

@@ -3,25 +3,25 @@ import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
 import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson } from './node-files.js';
 
-/** The account of the dashboard that stands in the nodes' own files. */
+/** The default username of the dashboard account in the nodes' configuration files. */
 export const DASHBOARD_ACCOUNT = 'dashboard';
 
-/** Where a node finds what it needs; all of it through wires of its own. */
+/** The paths, addresses and secrets that go into one node's configuration. The store addresses are the node's own TCP proxies. */
 export interface NodeSurroundings {
   /** The folder `.aisbf` in the node's HOME. */
   readonly folder: string;
   readonly port: number;
-  /** Address the node listens on; default loopback. */
+  /** The address on which the node listens. The default is loopback. */
   readonly listen?: string;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
-  /** Password of the environment's MySQL account. */
+  /** The password of the environment's MySQL account. */
   readonly mysqlPassword: string;
   readonly globalTokens: readonly string[];
   readonly dashboardPassword: string;
 }
 
-/** A provider of `providers.json`, or of a row of `user_providers`. */
+/** Returns a provider in the form of `providers.json`, which rows of `user_providers` also use. */
 export function providerJson(provider: SpecProvider): ProviderJson {
   return {
     id: provider.id,
@@ -53,32 +53,32 @@ function autoselectJson(autoselect: SpecAutoselect): AutoselectJson {
   };
 }
 
-function aisbfJson(spec: LabSpec, node: SpecNode, around: NodeSurroundings): AisbfJson {
+function aisbfJson(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): AisbfJson {
   const environment = spec.environments[node.environment];
-  const redis = { redis_host: around.redis.host, redis_port: around.redis.port, redis_db: 0, redis_password: null };
+  const redis = { redis_host: surroundings.redis.host, redis_port: surroundings.redis.port, redis_db: 0, redis_password: null };
   const off = { mode: 'disabled' };
   return {
     database: {
       type: 'mysql',
-      sqlite_path: `${around.folder}/aisbf.db`,
-      mysql_host: around.mysql.host,
-      mysql_port: around.mysql.port,
+      sqlite_path: `${surroundings.folder}/aisbf.db`,
+      mysql_host: surroundings.mysql.host,
+      mysql_port: surroundings.mysql.port,
       mysql_user: environment.account,
-      mysql_password: around.mysqlPassword,
+      mysql_password: surroundings.mysqlPassword,
       mysql_database: environment.schema,
     },
     classify_nsfw: false,
     classify_privacy: false,
     classify_semantic: false,
-    server: { host: around.listen ?? '127.0.0.1', port: around.port, protocol: 'http' },
-    auth: { enabled: spec.authentication ?? true, tokens: around.globalTokens },
+    server: { host: surroundings.listen ?? '127.0.0.1', port: surroundings.port, protocol: 'http' },
+    auth: { enabled: spec.authentication ?? true, tokens: surroundings.globalTokens },
     mcp: { enabled: false, autoselect_tokens: [], fullconfig_tokens: [] },
     dashboard: {
       enabled: true,
       username: spec.dashboardUsername ?? DASHBOARD_ACCOUNT,
-      password: createHash('sha256').update(around.dashboardPassword).digest('hex'),
+      password: createHash('sha256').update(surroundings.dashboardPassword).digest('hex'),
     },
-    cache: { type: 'redis', sqlite_path: `${around.folder}/cache.db`, ...redis, redis_key_prefix: environment.cachePrefix },
+    cache: { type: 'redis', sqlite_path: `${surroundings.folder}/cache.db`, ...redis, redis_key_prefix: environment.cachePrefix },
     response_cache: {
       enabled: true,
       backend: 'redis',
@@ -86,7 +86,7 @@ function aisbfJson(spec: LabSpec, node: SpecNode, around: NodeSurroundings): Ais
       max_memory_cache: 1000,
       ...redis,
       redis_key_prefix: environment.responsePrefix,
-      sqlite_path: `${around.folder}/response_cache.db`,
+      sqlite_path: `${surroundings.folder}/response_cache.db`,
     },
     feature_controls: {
       nsfw_classification: off,
@@ -111,10 +111,10 @@ function byId<T extends { readonly id: string }, J>(items: readonly T[], toJson:
   return Object.fromEntries(items.map((item) => [item.id, toJson(item)]));
 }
 
-/** How a node runs when nothing is wrong with it. */
-export function buildSetup(spec: LabSpec, node: SpecNode, around: NodeSurroundings): NodeSetup {
+/** Builds the configuration files of a healthy AISBF node. */
+export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): NodeSetup {
   return {
-    aisbf: aisbfJson(spec, node, around),
+    aisbf: aisbfJson(spec, node, surroundings),
     providers: byId(spec.providers, providerJson),
     rotations: byId(spec.rotations, rotationJson),
     autoselects: byId(spec.autoselects, autoselectJson),

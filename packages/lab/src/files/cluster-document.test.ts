@@ -26,19 +26,19 @@ describe('the cluster file', () => {
     for (const name of named) expect(env[name]).toBeTruthy();
   });
 
-  it('reads back as what was meant', () => {
+  it('parses back to the same document', () => {
     const document = clusterDocument(spec, addresses);
     expect(parse(clusterText(document))).toEqual(document);
     expect(document).toMatchObject({ name: 'example', environment: 'production', allow: ['spends', 'mutates'] });
     expect(document.neighbours[0]?.probe).toMatchObject({ url: 'http://127.0.0.1:1003', model: 'alpha/chat-model' });
   });
 
-  it('lets two labs share no token', () => {
+  it('has different tokens in two labs', () => {
     const [one, other] = [makeSecrets(spec), makeSecrets(spec)];
     expect(Object.values(other.tokens).filter((token) => Object.values(one.tokens).includes(token))).toEqual([]);
   });
 
-  it('refers to a disguised lab by its new names only', () => {
+  it('uses only the new names in a lab with random names', () => {
     const text = clusterText(clusterDocument(disguise(spec, 3), addresses));
     for (const name of ['aisbf-1', 'alice\n', 'ops', 'direct-alpha', 'support-private\n']) expect(text).not.toContain(`id: ${name}`);
     expect(text).toContain('http://127.0.0.1:1002');

@@ -6,7 +6,7 @@ import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { DASHBOARD_ACCOUNT } from './build-setup.js';
 import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
 
-/** The cluster file as data. Faults of credentials edit it, and those that need more of a cluster (TLS, a limit); every other leaves it alone. */
+/** A lab's cluster file as data. Only faults that change credentials or add a feature (TLS, a rate limit) edit it. */
 export interface ClusterDocument {
   readonly name: string;
   readonly environment: string;
@@ -53,7 +53,7 @@ export interface ClusterDocument {
     readonly id: string;
     readonly model: string;
     readonly identities: readonly string[];
-    /** A `maxLatencyMs` of `Infinity` is left out of the file. */
+    /** A `maxLatencyMs` of `Infinity` is omitted from the file. */
     readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
   }[];
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
@@ -78,28 +78,28 @@ export interface ClusterAccount {
   readonly password: string;
 }
 
-/** Addresses of a standing lab, as seen by a client of it. */
+/** The addresses of a running lab, as its clients see them. */
 export interface LabAddresses {
   readonly entry: string;
   readonly upstreamHeader?: string;
-  /** By canonical node id, staging's among them. */
+  /** The URL of each node by its id, including the staging node. */
   readonly nodes: Readonly<Record<string, string>>;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
 }
 
-/** What is promised of every route: so much more than a lab needs that a busy machine does not break it, and less than what faults make of it. */
-const EXPECTED = { status: 200, maxTokens: 2000 } as const;
+/** What every route is expected to return. The limits are loose enough for a busy machine, and tight enough for faults to exceed them. */
+const ROUTE_EXPECTATIONS = { status: 200, maxTokens: 2000 } as const;
 
-function variable(...words: readonly string[]): string {
+function variableName(...words: readonly string[]): string {
   return `AISBF_${words.join('_')}`.toUpperCase().replaceAll(/[^A-Z0-9]/g, '_');
 }
 
 function tokenVariable(identity: SpecIdentity): string {
-  return variable('TOKEN', identity.name);
+  return variableName('TOKEN', identity.name);
 }
 
-/** The `${NAME}` that stands for the identity's token in a cluster file. */
+/** Returns the `${NAME}` variable that stands for the identity's token in a cluster file. */
 export const tokenReference = (identity: SpecIdentity): string => `\${${tokenVariable(identity)}}`;
 
 function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
@@ -116,9 +116,9 @@ function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
   };
 }
 
-const accountVariable = (identity: SpecIdentity): string => variable('PASSWORD', identity.name);
+const accountVariable = (identity: SpecIdentity): string => variableName('PASSWORD', identity.name);
 
-/** The dashboard of the harness's own user, to be logged in to as that user does. */
+/** Returns the dashboard login of the dedicated test user. */
 const userAccount = (identity: SpecIdentity): ClusterAccount => ({
   id: `${identity.name}-dashboard`,
   kind: 'dashboard',
@@ -126,9 +126,9 @@ const userAccount = (identity: SpecIdentity): ClusterAccount => ({
   password: `\${${accountVariable(identity)}}`,
 });
 
-const isHarness = ({ harness }: SpecIdentity): boolean => harness === true;
+const isTestUser = ({ harness }: SpecIdentity): boolean => harness === true;
 
-/** The dashboard's account in the nodes' own files. */
+/** Returns the dashboard account that is defined in the nodes' configuration files. */
 export const nodeAccount = (spec: LabSpec): ClusterAccount => ({
   id: DASHBOARD_ACCOUNT,
   kind: 'dashboard',
@@ -145,14 +145,14 @@ function nameOf(items: readonly { readonly id: string; readonly name: string }[]
   return items.find((item) => item.id === id)?.name ?? id;
 }
 
-/** A long conversation with a picture. */
+/** The request size that the balancer must accept: a long conversation with an image. */
 export const MAX_BODY_BYTES = 2_000_000;
 
-/** The cluster file of a healthy lab. */
+/** Builds the cluster file with which aisbf-check tests a healthy lab. */
 export function clusterDocument(spec: LabSpec, addresses: LabAddresses): ClusterDocument {
   const { production, staging } = spec.environments;
   const url = (node: string): string => addresses.nodes[node] ?? '';
-  const model = spec.providers[0];
+  const firstProvider = spec.providers[0];
   return {
     name: spec.cluster,
     environment: production.name,
@@ -167,7 +167,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     identities: [
       ...inOrder(spec.identities, spec.order?.identities).map(clusterIdentity),
       nodeAccount(spec),
-      ...spec.identities.filter(isHarness).map(userAccount),
+      ...spec.identities.filter(isTestUser).map(userAccount),
     ],
     mysql: { url: `\${AISBF_MYSQL_URL}`, writeUrl: `\${AISBF_MYSQL_WRITE_URL}`, nodesAccount: `\${AISBF_MYSQL_NODES_URL}` },
     redis: {
@@ -184,7 +184,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
         probe: {
           url: url(spec.staging.id),
           identity: clusterIdentity(spec.stagingIdentity),
-          model: model === undefined ? '' : `${model.id}/${model.model}`,
+          model: firstProvider === undefined ? '' : `${firstProvider.id}/${firstProvider.model}`,
         },
       },
     ],
@@ -192,24 +192,26 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
       id: route.name,
       model: route.model,
       identities: route.identities.map((id) => nameOf(spec.identities, id)),
-      expect: { ...EXPECTED, maxLatencyMs: spec.maxLatencyMs },
+      expect: { ...ROUTE_EXPECTATIONS, maxLatencyMs: spec.maxLatencyMs },
     })),
-    // It is called production, and is a lab all the same.
+    // The environment is named production, but writing to it is safe because it is a lab.
     convergence: { withinSeconds: 5, inProduction: true },
     allow: ['spends', 'mutates'],
   };
 }
 
-/** The value of every `${NAME}` in the cluster file. */
+/** Returns the value of every `${NAME}` variable in the cluster file. */
 export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAddresses): Readonly<Record<string, string>> {
   const { production } = spec.environments;
   const mysql = (account: string, password: string): string =>
     `mysql://${account}:${password}@${addresses.mysql.host}:${addresses.mysql.port}/${production.schema}`;
   return {
-    ...Object.fromEntries([...spec.identities, spec.stagingIdentity].map((one) => [tokenVariable(one), tokenOf(secrets, one.id)])),
+    ...Object.fromEntries(
+      [...spec.identities, spec.stagingIdentity].map((identity) => [tokenVariable(identity), tokenOf(secrets, identity.id)]),
+    ),
     AISBF_DASHBOARD_PASSWORD: secrets.dashboard,
-    // What users log in with is their token, see the rows that the lab begins with.
-    ...Object.fromEntries(spec.identities.filter(isHarness).map((one) => [accountVariable(one), tokenOf(secrets, one.id)])),
+    // A user's dashboard password is their token (see seed-sql.ts).
+    ...Object.fromEntries(spec.identities.filter(isTestUser).map((user) => [accountVariable(user), tokenOf(secrets, user.id)])),
     AISBF_MYSQL_URL: mysql(READER, secrets.reader),
     AISBF_MYSQL_WRITE_URL: mysql(WRITER, secrets.writer),
     AISBF_MYSQL_NODES_URL: mysql(production.account, secrets.nodes.production),
@@ -217,7 +219,7 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
   };
 }
 
-/** The YAML text, without the parts that are not declared. */
+/** Renders the cluster file as YAML, without the `undeclared` components. */
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
   const declared = Object.fromEntries(Object.entries(document).filter(([part]) => !undeclared.some((one) => one === part)));
   return stringify(declared, (_key, value: unknown) => (value === Number.POSITIVE_INFINITY ? undefined : value));

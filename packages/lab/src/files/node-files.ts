@@ -1,4 +1,4 @@
-/** The configuration files of a node as released AISBF reads them, below `$HOME/.aisbf`; fake and real nodes get the same. */
+/** The types of the configuration files that AISBF reads from `$HOME/.aisbf`. Fake and released nodes get the same files. */
 
 export interface MysqlSettings {
   readonly mysql_host: string;
@@ -28,7 +28,7 @@ export interface AisbfJson {
     readonly max_memory_cache: number;
     readonly sqlite_path: string;
   };
-  /** Sections no fault of the lab touches. */
+  /** Other sections, which no fault changes. */
   readonly [section: string]: unknown;
 }
 
@@ -40,14 +40,14 @@ export interface ProviderJson {
   readonly api_key_required: boolean;
   readonly api_key?: string;
   readonly rate_limit?: number;
-  /** Seconds a provider rests after three failures; 300 where it is left out. */
+  /** The provider's cooldown after 3 failures, in seconds. AISBF's default is 300. */
   readonly default_error_cooldown: number;
   readonly models: readonly { readonly name: string }[];
 }
 
 export interface RotationJson {
   readonly model_name: string;
-  /** True: clients are told when another member served than the preferred one. */
+  /** Whether clients are notified when a member other than the preferred one served the request. */
   readonly notify_on_failover?: boolean;
   readonly providers: readonly {
     readonly provider_id: string;
@@ -63,20 +63,20 @@ export interface AutoselectJson {
   readonly available_models: readonly { readonly model_id: string; readonly description: string; readonly priority: number }[];
 }
 
-/** Everything that decides how one node runs. A configuration fault is a function from this to this. */
+/** The complete configuration of one node. A configuration fault is a function that transforms it. */
 export interface NodeSetup {
   readonly aisbf: AisbfJson;
   readonly providers: Readonly<Record<string, ProviderJson>>;
   readonly rotations: Readonly<Record<string, RotationJson>>;
   readonly autoselects: Readonly<Record<string, AutoselectJson>>;
-  /** What rotations.json holds instead, be it JSON or not. */
+  /** Raw text that replaces the content of rotations.json. It need not be valid JSON. */
   readonly rotationsText?: string;
-  /** Signs dashboard sessions; left out: the lab's, which all nodes share. */
+  /** The key that signs dashboard sessions. By default all nodes share the lab's key. */
   readonly sessionSecret?: string;
-  /** Switches that only a fake node has. */
+  /** Switches that make a fake node misbehave. Released nodes have none. */
   readonly quirks: readonly string[];
   /** How many processes serve the node's port. Only a fake node of the native engine can have several. */
   readonly workers?: number;
-  /** Left out: the lab's. */
+  /** The node's AISBF release. The default is the lab's. */
   readonly release?: string;
 }

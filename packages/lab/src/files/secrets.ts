@@ -1,48 +1,52 @@
 import { randomBytes } from 'node:crypto';
 import type { EnvironmentName, LabSpec } from '../spec/spec.js';
 
-/** Every secret of one lab, fresh at each start. */
+/** The tokens and passwords of one lab. They are generated anew at each start. */
 export interface LabSecrets {
-  /** By canonical identity id, staging's identity among them. */
+  /** The API token of each identity by its id, including the staging identity. */
   readonly tokens: Readonly<Record<string, string>>;
-  /** A global token of production's nodes that no identity has: for the lab's own requests. */
+  /** A global token of the production nodes that belongs to no identity. The lab uses it for its own requests. */
   readonly own: string;
-  /** Password of each environment's MySQL account. */
+  /** The password of each environment's MySQL account. */
   readonly nodes: Readonly<Record<EnvironmentName, string>>;
+  /** The password of the read-only MySQL account. */
   readonly reader: string;
+  /** The password of the MySQL account that may write canary rows. */
   readonly writer: string;
+  /** The key that signs dashboard sessions. */
   readonly session: string;
+  /** The password of the dashboard account. */
   readonly dashboard: string;
 }
 
-/** The reading and the writing account that the cluster file's URLs use. */
+/** The names of the read-only and the writing MySQL account in the cluster file. */
 export const READER = 'lab_reader';
 export const WRITER = 'lab_writer';
 
-function secret(): string {
+function randomSecret(): string {
   return randomBytes(24).toString('hex');
 }
 
 export function makeSecrets(spec: LabSpec): LabSecrets {
   const identities = [...spec.identities, spec.stagingIdentity];
   return {
-    tokens: Object.fromEntries(identities.map(({ id }) => [id, secret()])),
-    own: secret(),
-    nodes: { production: secret(), staging: secret() },
-    reader: secret(),
-    writer: secret(),
-    session: secret(),
-    dashboard: secret(),
+    tokens: Object.fromEntries(identities.map(({ id }) => [id, randomSecret()])),
+    own: randomSecret(),
+    nodes: { production: randomSecret(), staging: randomSecret() },
+    reader: randomSecret(),
+    writer: randomSecret(),
+    session: randomSecret(),
+    dashboard: randomSecret(),
   };
 }
 
-/** The global tokens that nodes of an environment know. */
+/** Returns the global tokens that the nodes of an environment accept. */
 export function globalTokensOf(spec: LabSpec, secrets: LabSecrets, environment: EnvironmentName): readonly string[] {
   if (environment === 'staging') return [tokenOf(secrets, spec.stagingIdentity.id)];
   return [...spec.identities.filter(({ kind }) => kind === 'global').map(({ id }) => tokenOf(secrets, id)), secrets.own];
 }
 
-/** The token of an identity by its canonical id. */
+/** Returns the token of the identity with that id. */
 export function tokenOf(secrets: LabSecrets, identity: string): string {
   const token = secrets.tokens[identity];
   if (token === undefined)

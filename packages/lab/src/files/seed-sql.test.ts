@@ -8,7 +8,7 @@ it.each([[['ops']], [['ops', 'alice']], [['alice', 'bob', 'probe']]])(
   (identities) => {
     const spec = specFor({ nodes: 1, identities });
     const seed = serverSeed(spec, makeSecrets(spec), 'CREATE TABLE one (id INT)');
-    // MySQL refuses a semicolon that ends nothing.
+    // MySQL rejects an empty statement.
     expect(seed).not.toMatch(/;\s*;|^\s*;/);
     expect(seed.trimEnd().endsWith(';')).toBe(true);
   },

@@ -2,13 +2,13 @@ import type { EnvironmentName, LabSpec, SpecIdentity } from '../spec/spec.js';
 import { providerJson } from './build-setup.js';
 import { type LabSecrets, READER, tokenOf, WRITER } from './secrets.js';
 
-/** A SQL string literal. */
+/** Returns the text as a SQL string literal. */
 export function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 }
 
-/** Statements or scripts one after the other, each ended once. One without a word (a lab that has no users) is left out: MySQL refuses it. */
-function script(...parts: readonly string[]): string {
+/** Joins statements or scripts, each with exactly one semicolon. Empty ones (in a lab without users) are dropped, because MySQL rejects them. */
+function joinStatements(...parts: readonly string[]): string {
   return parts
     .map((part) => part.trim().replace(/;$/, ''))
     .filter((part) => part !== '')
@@ -16,9 +16,9 @@ function script(...parts: readonly string[]): string {
     .join('');
 }
 
-/** A schema with the tables of a node kind and an account granted this schema only: one that sees two makes released nodes fall back to SQLite. */
+/** Returns SQL that creates a schema, its tables and an account for it alone. A released node falls back to SQLite if it sees 2 schemas. */
 export function schemaSeed(tables: string, schema: string, account: string, password: string): string {
-  return script(
+  return joinStatements(
     `CREATE DATABASE ${schema}`,
     `CREATE USER ${quoted(account)}@'%' IDENTIFIED BY ${quoted(password)}`,
     `GRANT ALL ON ${schema}.* TO ${quoted(account)}@'%'`,
@@ -30,22 +30,26 @@ export function schemaSeed(tables: string, schema: string, account: string, pass
 const usernameOf = (user: SpecIdentity): string => user.username ?? user.id;
 
 /**
- * A user without a tier: a tier makes the release answer 500 to nearly everything.
+ * Returns SQL that inserts a user, their token and their provider. The user has no tier, because released nodes return 500 for nearly
+ * every request of a user with one.
  *
- * @param isKnown whether an identity before this one is the same user with another token
+ * @param userExists whether an earlier identity has already inserted this user, with another token
  */
-function userSeed(user: SpecIdentity, id: number, token: string, isKnown: boolean): string {
+function userSeed(user: SpecIdentity, id: number, token: string, userExists: boolean): string {
   const name = quoted(usernameOf(user));
   const row = `INSERT INTO users (id, username, password_hash, role, created_by, email_verified, display_name, tier_id)
       VALUES (${id}, ${name}, SHA2(${quoted(token)}, 256), ${quoted(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
   const rows = [
-    ...(isKnown ? [] : [row]),
+    ...(userExists ? [] : [row]),
     `INSERT INTO user_api_tokens (user_id, token, description, scope)
       VALUES (${id}, ${quoted(token)}, 'seed', ${quoted(user.scope ?? 'both')})`,
   ];
-  if (user.own === undefined) return script(...rows);
+  if (user.own === undefined) return joinStatements(...rows);
   const config = quoted(JSON.stringify(providerJson(user.own)));
-  return script(...rows, `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${quoted(user.own.id)}, ${config})`);
+  return joinStatements(
+    ...rows,
+    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${quoted(user.own.id)}, ${config})`,
+  );
 }
 
 function providersSeed(spec: LabSpec): readonly string[] {
@@ -53,14 +57,14 @@ function providersSeed(spec: LabSpec): readonly string[] {
   return spec.providers.map(({ id, type }) => `INSERT INTO providers (name, type, enabled) VALUES (${quoted(id)}, ${quoted(type)}, 1)`);
 }
 
-/** Production's rows, into the schema that USE chose. */
+/** Returns SQL that inserts the production rows into the current schema. */
 function rowsSeed(spec: LabSpec, secrets: LabSecrets): string {
   const users = spec.identities.filter(({ kind }) => kind === 'user');
   const seeds = users.map((user, index) => {
-    const first = users.findIndex((one) => usernameOf(one) === usernameOf(user));
+    const first = users.findIndex((other) => usernameOf(other) === usernameOf(user));
     return userSeed(user, first + 1, tokenOf(secrets, user.id), first !== index);
   });
-  return script(...seeds, ...providersSeed(spec));
+  return joinStatements(...seeds, ...providersSeed(spec));
 }
 
 function environmentSeed(spec: LabSpec, secrets: LabSecrets, tables: string, name: EnvironmentName): string {
@@ -68,15 +72,15 @@ function environmentSeed(spec: LabSpec, secrets: LabSecrets, tables: string, nam
   return schemaSeed(tables, schema, account, secrets.nodes[name]);
 }
 
-/** Production's schema with users, tokens and accounts: of the lab's own server, or of a clone elsewhere. */
+/** Returns SQL that creates the production schema with its users, tokens and account, on the lab's server or on a clone. */
 export function productionSeed(spec: LabSpec, secrets: LabSecrets, tables: string): string {
-  return script(environmentSeed(spec, secrets, tables, 'production'), rowsSeed(spec, secrets));
+  return joinStatements(environmentSeed(spec, secrets, tables, 'production'), rowsSeed(spec, secrets));
 }
 
-/** Everything the lab's own MySQL server holds: both environments, and the accounts of the cluster file. */
+/** Returns SQL that seeds the lab's MySQL server with both environments and the accounts of the cluster file. */
 export function serverSeed(spec: LabSpec, secrets: LabSecrets, tables: string): string {
   const { schema } = spec.environments.production;
-  return script(
+  return joinStatements(
     productionSeed(spec, secrets, tables),
     environmentSeed(spec, secrets, tables, 'staging'),
     `CREATE USER ${quoted(READER)}@'%' IDENTIFIED BY ${quoted(secrets.reader)}`,

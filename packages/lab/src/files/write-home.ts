@@ -2,10 +2,10 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { NodeSetup } from './node-files.js';
 
-/** Prompt texts a released node would otherwise copy from its package. */
+/** The prompt files that a released node would otherwise copy from its package. */
 const PROMPTS = ['condensation_conversational.md', 'condensation_semantic.md', 'autoselect.md', 'STUDIO_SYSTEM.md'] as const;
 
-/** Writes `HOME/.aisbf` of a node; what is there is overwritten, what else lies there (a SQLite file) stays. */
+/** Writes a node's configuration files to `HOME/.aisbf`. It overwrites them and keeps other files, such as a SQLite database. */
 export async function writeHome(home: string, setup: NodeSetup, sessionSecret: string): Promise<void> {
   const folder = path.join(home, '.aisbf');
   await mkdir(folder, { recursive: true });

@@ -15,22 +15,23 @@ import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { surroundNode } from './native-surroundings.js';
 
-const NEEDED = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
+const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as const;
 
-/** Of MariaDB by itself; and what each node of a large cluster may take. */
-const CONNECTIONS = 151;
+/** MariaDB's default connection limit, and the connections that each node of a large cluster may need. */
+const DEFAULT_MAX_CONNECTIONS = 151;
 const CONNECTIONS_PER_NODE = 10;
 
-async function build(plan: LabPlan, warden: Warden): Promise<RunningLab> {
+/** Starts the stores, the providers, the nodes' proxies and the balancer. */
+async function buildLab(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const { spec, secrets, nodeKind: kind } = plan;
-  const connections = Math.max(CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
-  // With its binary log, so that a replica can follow it.
+  const connections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
+  // The binary log is on, so that a replica can follow this server.
   const args = ['--log-bin=binlog', `--max-connections=${connections}`, ...(plan.mysql?.args ?? [])];
   const [{ mysql, tables }, redis, upstreams] = await Promise.all([
     startMariadb(warden, { name: 'mysql', program: plan.mysql?.program, args }).then(async (server) => {
-      const made = await kind.tables(spec, server, warden);
-      await server.script(serverSeed(spec, secrets, made));
-      return { mysql: server, tables: made };
+      const tablesSql = await kind.tables(spec, server, warden);
+      await server.script(serverSeed(spec, secrets, tablesSql));
+      return { mysql: server, tables: tablesSql };
     }),
     startRedis(warden, { name: 'redis', ...plan.redis }),
     startUpstreams(warden, upstreamNames(spec)),
@@ -38,11 +39,11 @@ async function build(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   const shared = { spec, secrets, kind, warden, mysql: mysql.endpoint, redis: redis.endpoint, upstreams };
   const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => surroundNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const behind = balancerUpstreams(spec, nodes, '127.0.0.1');
-  const proxy = await startBalancer({ upstreams: behind, ...omitUndefined({ header: plan.upstreamHeader }) });
+  const nodeUpstreams = balancerUpstreams(spec, nodes, '127.0.0.1');
+  const proxy = await startBalancer({ upstreams: nodeUpstreams, ...omitUndefined({ header: plan.upstreamHeader }) });
   const balancer = {
     url: proxy.url,
-    upstreams: createEdits<readonly BalancerUpstream[]>(behind, (now) => proxy.setUpstreams(now)),
+    upstreams: createEdits<readonly BalancerUpstream[]>(nodeUpstreams, (edited) => proxy.setUpstreams(edited)),
     dropRequestHeader: proxy.dropRequestHeader,
     bufferResponses: proxy.bufferResponses,
     interpose: proxy.interpose,
@@ -68,19 +69,19 @@ async function build(plan: LabPlan, warden: Warden): Promise<RunningLab> {
   });
 }
 
-/** Child processes on loopback in a temporary folder. */
+/** Runs a lab as child processes that listen on loopback and keep their files in a temporary folder. */
 export const nativeEngine: Engine = {
   name: 'native',
   describe: async () => 'native',
   async available() {
-    const missing = NEEDED.filter((name) => findBinary(name) === undefined);
+    const missing = REQUIRED_PROGRAMS.filter((name) => findBinary(name) === undefined);
     if (missing.length === 0) return true;
     return `${missing.join(', ')} not found. Please ${installAdvice({ apt: 'mariadb-server redis-server', brew: 'mariadb redis' })}`;
   },
   async start(plan) {
     const warden = await startWarden();
     try {
-      return await build(plan, warden);
+      return await buildLab(plan, warden);
     } catch (error) {
       await warden.release();
       throw error;

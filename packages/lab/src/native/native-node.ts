@@ -17,26 +17,26 @@ export interface NativeNodeOptions extends Pick<LabNode, 'home' | 'own' | 'wires
   readonly setup: Parameters<typeof writeHome>[1];
   readonly sessionSecret: string;
   readonly warden: Warden;
-  /** Its own port. */
+  /** Reserves the node's port, even while the node is down. */
   readonly hold: PortHold;
 }
 
-/** The HOME of a node below the lab's folder. */
+/** Returns a node's home directory inside the lab's folder. */
 export function homeOf(warden: Warden, node: SpecNode): string {
   return path.join(warden.dir, 'nodes', node.id);
 }
 
-/** A node as a process of this machine; it does not run yet. */
+/** Creates a lab node that runs as a local process. It does not start the node. */
 export function createNativeNode(options: NativeNodeOptions): LabNode {
   const { spec, home, own, wires, egress, kind, warden } = options;
   const setup = createEdits(options.setup);
   let child: Child | undefined;
 
-  async function run(id: string, at: string, port: number, now: NodeSetup): Promise<Child> {
-    await writeHome(at, now, options.sessionSecret);
-    const release = now.release ?? options.lab.release;
-    const { quirks, workers } = now;
-    return kind.start({ id, home: at, port, contract: options.lab.contract, release, quirks, workers, proxy: egress.url, warden });
+  async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<Child> {
+    await writeHome(homeFolder, nodeSetup, options.sessionSecret);
+    const release = nodeSetup.release ?? options.lab.release;
+    const { quirks, workers } = nodeSetup;
+    return kind.start({ id, home: homeFolder, port, contract: options.lab.contract, release, quirks, workers, proxy: egress.url, warden });
   }
 
   const node: LabNode = {
@@ -48,7 +48,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     egress,
     setup,
     async start() {
-      child = await run(spec.id, home, own.port, setup.current());
+      child = await startProcess(spec.id, home, own.port, setup.current());
     },
     stop: async () => child?.stop(),
     kill: async () => child?.kill(),
@@ -62,10 +62,13 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     log: () => child?.logTail() ?? '',
     async startWorker(change) {
       const hold = await holdPort();
-      const now = change(setup.current());
+      const workerSetup = change(setup.current());
       const { port } = hold;
-      const server = { ...now.aisbf.server, port };
-      const worker = await run(`${spec.id}-worker`, `${home}-worker`, port, { ...now, aisbf: { ...now.aisbf, server } });
+      const server = { ...workerSetup.aisbf.server, port };
+      const worker = await startProcess(`${spec.id}-worker`, `${home}-worker`, port, {
+        ...workerSetup,
+        aisbf: { ...workerSetup.aisbf, server },
+      });
       return {
         own: { host: own.host, port },
         async stop() {
@@ -76,7 +79,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     },
     async close() {
       options.hold.release();
-      await Promise.all([...Object.values(wires), egress].map((one) => one.close()));
+      await Promise.all([...Object.values(wires), egress].map((proxy) => proxy.close()));
     },
   };
   return node;

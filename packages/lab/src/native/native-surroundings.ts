@@ -12,7 +12,7 @@ import type { Upstreams } from '../upstreams/start-upstreams.js';
 import { hostsOf } from '../upstreams/upstream-hosts.js';
 import { createNativeNode, homeOf } from './native-node.js';
 
-/** What all nodes of a lab share. */
+/** The components that all nodes of a native lab share. */
 export interface Shared {
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
@@ -23,15 +23,15 @@ export interface Shared {
   readonly upstreams: Upstreams;
 }
 
-/** Lays a node's wires and its way out and writes down how it runs; its process is started later. */
+/** Creates a native node with its TCP proxies ("wires"), its outbound HTTP proxy and its configuration. It does not start the node. */
 export async function surroundNode(node: SpecNode, shared: Shared): Promise<LabNode> {
   const { spec, secrets, kind, warden } = shared;
-  // Held for as long as the lab stands, so that nobody takes it while the node is down.
+  // The port stays reserved for the life of the lab, so that no other process takes it while the node is down.
   const hold = await holdPort();
-  const own: Endpoint = { host: '127.0.0.1', port: hold.port };
+  const nodeEndpoint: Endpoint = { host: '127.0.0.1', port: hold.port };
   const [client, balancer, mysql, redis, egress] = await Promise.all([
-    startWire({ name: `client->${node.id}`, to: own }),
-    startWire({ name: `balancer->${node.id}`, to: own }),
+    startWire({ name: `client->${node.id}`, to: nodeEndpoint }),
+    startWire({ name: `balancer->${node.id}`, to: nodeEndpoint }),
     startWire({ name: `${node.id}->mysql`, to: shared.mysql, from: node.host }),
     startWire({ name: `${node.id}->redis`, to: shared.redis, from: node.host }),
     startEgress({ node: node.id, hosts: hostsOf(node, shared) }),
@@ -39,7 +39,7 @@ export async function surroundNode(node: SpecNode, shared: Shared): Promise<LabN
   const home = homeOf(warden, node);
   const setup = buildSetup(spec, node, {
     folder: `${home}/.aisbf`,
-    port: own.port,
+    port: nodeEndpoint.port,
     mysql: { host: '127.0.0.1', port: mysql.port },
     redis: { host: '127.0.0.1', port: redis.port },
     mysqlPassword: secrets.nodes[node.environment],
@@ -51,7 +51,7 @@ export async function surroundNode(node: SpecNode, shared: Shared): Promise<LabN
     spec: node,
     kind,
     home,
-    own,
+    own: nodeEndpoint,
     wires: { client, balancer, mysql, redis },
     egress,
     setup,

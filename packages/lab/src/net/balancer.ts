@@ -13,34 +13,34 @@ export interface BalancerUpstream {
 
 export interface BalancerOptions {
   readonly upstreams: readonly BalancerUpstream[];
-  /** Response header that names the upstream; none by default. */
+  /** The response header that names the upstream. By default there is none. */
   readonly header?: string;
 }
 
-/** An HTTP load balancer: strict round robin per request, no retry on the next upstream. */
+/** An HTTP load balancer with strict round robin per request. It never retries on the next upstream. */
 export interface Balancer {
-  /** Without a trailing slash. */
+  /** The base URL, without a trailing slash. */
   readonly url: string;
   readonly port: number;
   setUpstreams(upstreams: readonly BalancerUpstream[]): void;
   setHeader(name: string | undefined): void;
-  /** True (the default): requests lose this header on their way. */
+  /** Removes this header from every request. Pass `false` to keep it again. */
   dropRequestHeader(name: string, on?: boolean): void;
-  /** True: answers are held until they are complete. */
+  /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Handles every request before the balancing does; undefined: nothing does. */
+  /** Installs a middleware that sees every request first, or removes it with `undefined`. */
   interpose(hop: Hop | undefined): void;
   /**
-   * Asks every upstream for this path now and every second, without a token, as balancers do, and sends nothing to those that answer neither
-   * 2xx nor 3xx; undefined: nobody is asked or left out. Resolves when all were asked once.
+   * Requests this path from every upstream now and then every second, without a token. An upstream that returns neither 2xx nor 3xx
+   * gets no traffic. `undefined` turns health checks off. Resolves after the first round.
    */
   checkHealth(path: string | undefined): Promise<void>;
-  /** Takes back all of the above: upstreams and header as at the start. */
+  /** Restores the initial upstreams and header, and undoes every other setting. */
   revert(): void;
   close(): Promise<void>;
 }
 
-const CHECK_EVERY_MS = 1000;
+const CHECK_INTERVAL_MS = 1000;
 const CHECK_TIMEOUT_MS = 2000;
 
 async function isHealthy({ endpoint }: BalancerUpstream, path: string): Promise<boolean> {
@@ -52,24 +52,24 @@ async function isHealthy({ endpoint }: BalancerUpstream, path: string): Promise<
   }
 }
 
-/** Starts a balancer on a free loopback port. An upstream that cannot be reached, or breaks off before its answer begins, gives 502. */
+/** Starts a balancer on a free loopback port. It returns 502 if an upstream is unreachable or disconnects before it responds. */
 export async function startBalancer(options: BalancerOptions): Promise<Balancer> {
   let upstreams = options.upstreams;
   let header = options.header;
-  let turn = 0;
-  let held = false;
+  let requestCount = 0;
+  let isBuffering = false;
   let ejected: readonly BalancerUpstream[] = [];
-  let checks: NodeJS.Timeout | undefined;
-  /** The series of health checks that counts. */
-  let current = {};
-  const dropped = new Set<string>();
-  let inFront: Hop | undefined;
-  let own = 0;
+  let healthTimer: NodeJS.Timeout | undefined;
+  /** Identifies the current series of health checks, so that late results of an earlier series are ignored. */
+  let currentSeries = {};
+  const droppedHeaders = new Set<string>();
+  let middleware: Hop | undefined;
+  let listeningPort = 0;
   const forward = makeForward((response, error) => badGateway(response, `upstream cannot be reached: ${error.message}`));
 
   const balance: RequestListener = (request, response) => {
-    const healthy = upstreams.filter((one) => !ejected.includes(one));
-    const upstream = healthy[turn++ % Math.max(1, healthy.length)];
+    const healthy = upstreams.filter((candidate) => !ejected.includes(candidate));
+    const upstream = healthy[requestCount++ % Math.max(1, healthy.length)];
     if (upstream === undefined) {
       if (ejected.length === 0) return badGateway(response, 'no upstream');
       response
@@ -78,29 +78,29 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
       return;
     }
     if (header !== undefined) response.setHeader(header, upstream.name);
-    for (const name of dropped) delete request.headers[name];
-    return forward(request, response, { to: upstream.endpoint, held });
+    for (const name of droppedHeaders) delete request.headers[name];
+    return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
-  const hopOrNone = (): Hop | undefined => inFront;
-  const { port, close } = await listenOnLoopback(behindHop(balance, hopOrNone, () => own));
-  own = port;
+  const getMiddleware = (): Hop | undefined => middleware;
+  const { port, close } = await listenOnLoopback(behindHop(balance, getMiddleware, () => listeningPort));
+  listeningPort = port;
 
   async function check(path: string, series: object): Promise<void> {
-    const sent = upstreams;
-    const healthy = await Promise.all(sent.map((upstream) => isHealthy(upstream, path)));
-    // Turned off meanwhile: what was found then holds no more.
-    if (series !== current) return;
-    ejected = sent.filter((_upstream, index) => healthy[index] === false);
+    const checked = upstreams;
+    const healthy = await Promise.all(checked.map((upstream) => isHealthy(upstream, path)));
+    // The health checks were stopped or restarted in the meantime.
+    if (series !== currentSeries) return;
+    ejected = checked.filter((_upstream, index) => healthy[index] === false);
   }
 
   async function checkHealth(path: string | undefined): Promise<void> {
-    clearInterval(checks);
+    clearInterval(healthTimer);
     ejected = [];
     const series = {};
-    current = series;
+    currentSeries = series;
     if (path === undefined) return;
     await check(path, series);
-    if (series === current) checks = setInterval(() => void check(path, series), CHECK_EVERY_MS).unref();
+    if (series === currentSeries) healthTimer = setInterval(() => void check(path, series), CHECK_INTERVAL_MS).unref();
   }
 
   return {
@@ -113,26 +113,26 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
       header = name;
     },
     dropRequestHeader(name, on = true) {
-      if (on) dropped.add(name.toLowerCase());
-      else dropped.delete(name.toLowerCase());
+      if (on) droppedHeaders.add(name.toLowerCase());
+      else droppedHeaders.delete(name.toLowerCase());
     },
     bufferResponses(on) {
-      held = on;
+      isBuffering = on;
     },
     interpose(hop) {
-      inFront = hop;
+      middleware = hop;
     },
     checkHealth,
     revert() {
-      inFront = undefined;
+      middleware = undefined;
       void checkHealth(undefined);
       upstreams = options.upstreams;
       header = options.header;
-      held = false;
-      dropped.clear();
+      isBuffering = false;
+      droppedHeaders.clear();
     },
     async close() {
-      clearInterval(checks);
+      clearInterval(healthTimer);
       await close();
     },
   };

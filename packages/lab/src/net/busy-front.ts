@@ -2,29 +2,29 @@ import { type IncomingMessage, request, type ServerResponse } from 'node:http';
 import type { Endpoint } from './endpoint.js';
 import { type ListeningServer, listenOnLoopback } from './http-server.js';
 
-function forward(from: IncomingMessage, back: ServerResponse, to: Endpoint): void {
-  const { method, url: path, headers } = from;
-  const onward = request({ ...to, method, path, headers, agent: false }, (response) => {
-    back.writeHead(response.statusCode ?? 502, response.headers);
-    response.pipe(back);
+function forward(incoming: IncomingMessage, reply: ServerResponse, to: Endpoint): void {
+  const { method, url: path, headers } = incoming;
+  const outgoing = request({ ...to, method, path, headers, agent: false }, (response) => {
+    reply.writeHead(response.statusCode ?? 502, response.headers);
+    response.pipe(reply);
   });
-  onward.on('error', () => back.destroy());
-  back.on('close', () => onward.destroy());
-  from.pipe(onward);
+  outgoing.on('error', () => reply.destroy());
+  reply.on('close', () => outgoing.destroy());
+  incoming.pipe(outgoing);
 }
 
-/** Serves so many requests at once and rejects the others, as uvicorn does that was started with a limit. */
+/** Starts a proxy that forwards at most `limit` requests at once and rejects the rest with 503, like uvicorn with a concurrency limit. */
 export function startBusyFront(to: Endpoint, limit: number): Promise<ListeningServer> {
-  let underWay = 0;
-  return listenOnLoopback((from, back) => {
-    if (underWay >= limit) {
-      from.resume();
-      back.writeHead(503, { 'content-type': 'text/plain; charset=utf-8' });
-      back.end('Service Unavailable');
+  let inFlight = 0;
+  return listenOnLoopback((incoming, reply) => {
+    if (inFlight >= limit) {
+      incoming.resume();
+      reply.writeHead(503, { 'content-type': 'text/plain; charset=utf-8' });
+      reply.end('Service Unavailable');
       return;
     }
-    underWay += 1;
-    back.on('close', () => (underWay -= 1));
-    forward(from, back, to);
+    inFlight += 1;
+    reply.on('close', () => (inFlight -= 1));
+    forward(incoming, reply, to);
   });
 }

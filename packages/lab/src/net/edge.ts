@@ -4,42 +4,42 @@ import { buffer } from 'node:stream/consumers';
 import type { Endpoint } from './endpoint.js';
 import { listenOnLoopback } from './http-server.js';
 
-/** What an HTTP proxy does besides passing requests on. */
+/** The ways in which a faulty HTTP proxy can misbehave. */
 export type EdgeBehaviour =
-  /** Rejects requests beyond a token bucket, all clients together. */
+  /** Rate-limits requests with one token bucket for all clients. */
   | { readonly kind: 'limit'; readonly burst: number; readonly perSecond: number; readonly status: number }
-  /** Uses so many connections in turn; one that was idle for longer than that is gone, and the request on it gets 502. */
+  /** Imitates a round-robin connection pool. A connection that was idle for over `afterMs` is dead, and its next request gets 502. */
   | { readonly kind: 'stale'; readonly connections: number; readonly afterMs: number }
   /** Returns 502 for that share of the requests. */
   | { readonly kind: 'fail'; readonly share: number }
   /** Returns 504 where a response did not begin in time. */
   | { readonly kind: 'give-up'; readonly afterMs: number }
-  /** Ends event streams after so many bytes, as if they were complete. */
+  /** Ends event streams after `afterBytes`, as if they were complete. */
   | { readonly kind: 'cut'; readonly afterBytes: number }
-  /** Keeps each request waiting before it is passed on, or only the first on each connection. */
+  /** Delays every request, or only the first on each connection. */
   | { readonly kind: 'delay'; readonly ms: number; readonly onlyFirst?: true }
-  /** Stands still for so long again and again: requests wait until it goes on. */
+  /** Stalls for `ms` once every `everyMs`. Requests wait until the stall ends. */
   | { readonly kind: 'pause'; readonly ms: number; readonly everyMs: number }
   /** Rejects all requests, or those with one method. */
   | { readonly kind: 'reject'; readonly status: number; readonly method?: string }
-  /** Rejects requests with a longer body. */
+  /** Rejects requests whose body exceeds `maxBytes`. */
   | { readonly kind: 'small'; readonly maxBytes: number }
-  /** Closes every connection of a client (by its user agent) that has sent more requests; `sent` is what several proxies count together. */
+  /** Drops the connections of a user agent that has sent more than `after` requests. Several proxies can share the counts in `sent`. */
   | { readonly kind: 'ban'; readonly after: number; readonly sent: Map<string, number> }
-  /** Passes requests on without that header. */
+  /** Removes that header from requests. */
   | { readonly kind: 'drop'; readonly header: string }
-  /** Holds event streams back until they are complete. */
+  /** Buffers event streams until they are complete. */
   | { readonly kind: 'hold' };
 
-/** An HTTP proxy in front of one server: of the balancer, or of a node. */
+/** A faulty HTTP proxy in front of one server: the balancer or a node. */
 export interface Edge {
   readonly endpoint: Endpoint;
-  /** Without a trailing slash. */
+  /** The base URL, without a trailing slash. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-const NAMES: Readonly<Record<number, string>> = {
+const STATUS_TEXTS: Readonly<Record<number, string>> = {
   401: 'Authorization Required',
   403: 'Forbidden',
   413: 'Request Entity Too Large',
@@ -49,17 +49,17 @@ const NAMES: Readonly<Record<number, string>> = {
   504: 'Gateway Time-out',
 };
 
-/** The proxy's own error page. */
-function refuse(response: ServerResponse, status: number): void {
+/** Responds with the proxy's own error page. */
+function sendErrorPage(response: ServerResponse, status: number): void {
   if (response.headersSent) return void response.destroy();
-  const title = `${status} ${NAMES[status] ?? 'Error'}`;
+  const title = `${status} ${STATUS_TEXTS[status] ?? 'Error'}`;
   response
     .writeHead(status, { 'content-type': 'text/html', server: 'edge' })
     .end(`<html><head><title>${title}</title></head><body><h1>${title}</h1></body></html>\n`);
 }
 
-/** Says of each request, in order, with which status the proxy rejects it; undefined: it is passed on. */
-function admission(behaviour: EdgeBehaviour): (request: IncomingMessage) => number | undefined {
+/** Creates a stateful filter that returns the status with which a request is rejected, or undefined to forward it. */
+function createRejectionFilter(behaviour: EdgeBehaviour): (request: IncomingMessage) => number | undefined {
   if (behaviour.kind === 'reject')
     return ({ method }) => (behaviour.method === undefined || behaviour.method === method ? behaviour.status : undefined);
   if (behaviour.kind === 'small') return ({ headers }) => (Number(headers['content-length'] ?? 0) > behaviour.maxBytes ? 413 : undefined);
@@ -75,15 +75,15 @@ function admission(behaviour: EdgeBehaviour): (request: IncomingMessage) => numb
     };
   }
   if (behaviour.kind === 'stale') {
-    const used = new Map<number, number>();
+    const lastUsedAt = new Map<number, number>();
     let turn = 0;
     return () => {
       const connection = turn++ % behaviour.connections;
       const now = performance.now();
-      const before = used.get(connection);
+      const before = lastUsedAt.get(connection);
       const isGone = before !== undefined && now - before > behaviour.afterMs;
-      if (isGone) used.delete(connection);
-      else used.set(connection, now);
+      if (isGone) lastUsedAt.delete(connection);
+      else lastUsedAt.set(connection, now);
       return isGone ? 502 : undefined;
     };
   }
@@ -91,33 +91,33 @@ function admission(behaviour: EdgeBehaviour): (request: IncomingMessage) => numb
   return () => undefined;
 }
 
-/** Passes a stream on until so many bytes went through. */
-async function passUntil(received: IncomingMessage, response: ServerResponse, bytes: number): Promise<void> {
-  let left = bytes;
+/** Forwards the first `bytes` bytes of a stream, then ends the response. */
+async function forwardTruncated(received: IncomingMessage, response: ServerResponse, bytes: number): Promise<void> {
+  let remaining = bytes;
   for await (const piece of received) {
-    const part = Buffer.from(piece).subarray(0, left);
+    const part = Buffer.from(piece).subarray(0, remaining);
     response.write(part);
-    left -= part.length;
-    if (left === 0) break;
+    remaining -= part.length;
+    if (remaining === 0) break;
   }
   response.end();
 }
 
-async function passOn(received: IncomingMessage, response: ServerResponse, behaviour: EdgeBehaviour): Promise<void> {
-  const { connection: _own, 'keep-alive': _alive, ...headers } = received.headers;
+async function forwardResponse(received: IncomingMessage, response: ServerResponse, behaviour: EdgeBehaviour): Promise<void> {
+  const { connection: _connection, 'keep-alive': _alive, ...headers } = received.headers;
   const status = received.statusCode ?? 502;
   const isStream = headers['content-type']?.startsWith('text/event-stream') === true;
   if (isStream && behaviour.kind === 'hold') {
-    const whole = await buffer(received);
-    response.writeHead(status, headers).end(whole);
+    const body = await buffer(received);
+    response.writeHead(status, headers).end(body);
     return;
   }
   response.writeHead(status, headers);
-  if (isStream && behaviour.kind === 'cut') await passUntil(received, response, behaviour.afterBytes);
+  if (isStream && behaviour.kind === 'cut') await forwardTruncated(received, response, behaviour.afterBytes);
   else received.pipe(response);
 }
 
-/** Counts a request, and says whether its client has sent too many. */
+/** Counts a request, and returns whether its client has sent too many. */
 function isBanned(behaviour: EdgeBehaviour, { headers }: IncomingMessage): boolean {
   if (behaviour.kind !== 'ban') return false;
   const client = headers['user-agent'] ?? '';
@@ -126,14 +126,14 @@ function isBanned(behaviour: EdgeBehaviour, { headers }: IncomingMessage): boole
   return sent > behaviour.after;
 }
 
-/** How long a request has to wait before it is passed on. */
-function delayOf(behaviour: EdgeBehaviour): (socket: Socket) => number {
+/** Creates a function that returns how many milliseconds a request must wait before it is forwarded. */
+function createDelay(behaviour: EdgeBehaviour): (socket: Socket) => number {
   if (behaviour.kind === 'pause') return () => Math.max(0, behaviour.ms - (performance.now() % behaviour.everyMs));
   if (behaviour.kind !== 'delay') return () => 0;
-  const known = new WeakSet<Socket>();
+  const seenSockets = new WeakSet<Socket>();
   return (socket) => {
-    if (behaviour.onlyFirst === true && known.has(socket)) return 0;
-    known.add(socket);
+    if (behaviour.onlyFirst === true && seenSockets.has(socket)) return 0;
+    seenSockets.add(socket);
     return behaviour.ms;
   };
 }
@@ -141,38 +141,38 @@ function delayOf(behaviour: EdgeBehaviour): (socket: Socket) => number {
 const withoutHeader = (headers: IncomingHttpHeaders, dropped: string): IncomingHttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => name !== dropped));
 
-/** Starts a proxy in front of `to` on a free port of loopback. */
+/** Starts a faulty proxy in front of `to`, on a free loopback port. */
 export async function startEdge(to: Endpoint, behaviour: EdgeBehaviour): Promise<Edge> {
-  const rejects = admission(behaviour);
-  const delay = delayOf(behaviour);
+  const rejectionStatusOf = createRejectionFilter(behaviour);
+  const delay = createDelay(behaviour);
   const forward = (request: IncomingMessage, response: ServerResponse): void => {
     const headers = behaviour.kind === 'drop' ? withoutHeader(request.headers, behaviour.header) : request.headers;
-    const onward = send({ ...to, method: request.method, path: request.url, headers, agent: false });
-    const patience =
+    const outgoing = send({ ...to, method: request.method, path: request.url, headers, agent: false });
+    const gatewayTimeout =
       behaviour.kind === 'give-up'
         ? setTimeout(() => {
-            refuse(response, 504);
-            onward.destroy();
+            sendErrorPage(response, 504);
+            outgoing.destroy();
           }, behaviour.afterMs)
         : undefined;
-    onward.on('response', (received) => {
-      clearTimeout(patience);
+    outgoing.on('response', (received) => {
+      clearTimeout(gatewayTimeout);
       received.on('error', () => response.destroy());
-      passOn(received, response, behaviour).catch(() => response.destroy());
+      forwardResponse(received, response, behaviour).catch(() => response.destroy());
     });
-    onward.on('error', () => {
-      clearTimeout(patience);
-      if (!response.writableEnded) refuse(response, 502);
+    outgoing.on('error', () => {
+      clearTimeout(gatewayTimeout);
+      if (!response.writableEnded) sendErrorPage(response, 502);
     });
-    response.on('close', () => onward.destroy());
-    request.pipe(onward);
+    response.on('close', () => outgoing.destroy());
+    request.pipe(outgoing);
   };
   const { port, close } = await listenOnLoopback((request, response) => {
     if (isBanned(behaviour, request)) return void request.destroy();
-    const status = rejects(request);
+    const status = rejectionStatusOf(request);
     if (status !== undefined) {
-      // To close before all of a long body is read would break the connection, and the response with it.
-      return void request.resume().on('end', () => refuse(response, status));
+      // Read the whole body first. Closing earlier would break the connection and lose the response.
+      return void request.resume().on('end', () => sendErrorPage(response, status));
     }
     const ms = delay(request.socket);
     if (ms === 0) return forward(request, response);

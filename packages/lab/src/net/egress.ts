@@ -8,30 +8,30 @@ import { listenOnLoopback } from './http-server.js';
 import { type StartedWire, startWire } from './wire.js';
 
 export interface EgressOptions {
-  /** Id of the node that goes out through this proxy. */
+  /** The id of the node that uses this proxy. */
   readonly node: string;
-  /** Where each name leads, for example `alpha.internal`. */
+  /** The real address of each host name, such as `alpha.internal`. */
   readonly hosts: Readonly<Record<string, Endpoint>>;
-  /** Address to listen on; default loopback. */
+  /** The address to listen on. The default is loopback. */
   readonly listen?: string;
 }
 
-/** The way out of one node: an HTTP forward proxy with a wire of its own to every host. */
+/** One node's outbound HTTP proxy. Each host has its own TCP proxy (a "wire") behind it, so a fault can break a single link. */
 export interface Egress {
-  /** For HTTP_PROXY. */
+  /** The value for the node's HTTP_PROXY. */
   readonly url: string;
-  /** Leads a known host elsewhere. */
+  /** Redirects a known host to another address. */
   setHost(host: string, endpoint: Endpoint): void;
   wire(host: string): StartedWire;
   close(): Promise<void>;
 }
 
-const NO_TUNNEL = 'HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n';
+const TUNNEL_FAILED_RESPONSE = 'HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n';
 
 /**
- * Starts a forward proxy on a free port: absolute-form requests and CONNECT to the hosts' port 80. A host it does not know
- * gives 502. Where the host behind refuses or resets, the client's connection is reset, so that a node sees what it would see without a
- * proxy; a CONNECT that cannot be made gives 502, since clients make connections that end before an answer anew for ever.
+ * Starts a forward proxy on a free port. It handles absolute-form requests and CONNECT to port 80, and returns 502 for an unknown host.
+ * If a host refuses or resets the connection, the client's connection is reset, so the node sees what it would see without a proxy.
+ * A failed CONNECT gets 502 instead, because clients reconnect forever when a connection closes before any response.
  */
 export async function startEgress(options: EgressOptions): Promise<Egress> {
   const { listen = LOOPBACK } = options;
@@ -46,23 +46,23 @@ export async function startEgress(options: EgressOptions): Promise<Egress> {
     }
     return wire;
   };
-  const behind = (host: string): Endpoint | undefined => {
+  const wireEndpoint = (host: string): Endpoint | undefined => {
     const wire = wires.get(host);
     return wire === undefined ? undefined : { host: LOOPBACK, port: wire.port };
   };
 
   const forward = makeForward((response) => response.socket?.resetAndDestroy());
   const { server, port, close } = await listenOnLoopback((request, response) => {
-    const url = absolute(request.url);
-    const to = url === undefined ? undefined : behind(url.host);
+    const url = parseAbsoluteUrl(request.url);
+    const to = url === undefined ? undefined : wireEndpoint(url.host);
     if (url === undefined || to === undefined) return badGateway(response, `${options.node} has no link to ${url?.host ?? request.url}`);
     request.url = url.pathname + url.search;
     delete request.headers['proxy-connection'];
     return forward(request, response, { to });
   }, listen);
   server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) => {
-    const to = behind((request.url ?? '').replace(/:80$/, ''));
-    if (to === undefined) client.end(NO_TUNNEL);
+    const to = wireEndpoint((request.url ?? '').replace(/:80$/, ''));
+    if (to === undefined) client.end(TUNNEL_FAILED_RESPONSE);
     else tunnel(client, head, to);
   });
 
@@ -71,28 +71,28 @@ export async function startEgress(options: EgressOptions): Promise<Egress> {
     setHost: (host, endpoint) => wireOf(host).retarget(endpoint),
     wire: wireOf,
     async close() {
-      // Together: the server ends only when its tunnels have, and those end with the wires.
+      // They close together, because the server waits for its tunnels, and those end only with the wires.
       await Promise.all([close(), ...[...wires.values()].map((wire) => wire.close())]);
     },
   };
 }
 
-/** Of `http://alpha.internal/x?y`; undefined of a path alone. */
-function absolute(url: string | undefined): URL | undefined {
+/** Parses an absolute-form request target such as `http://alpha.internal/x?y`. Returns undefined for a plain path. */
+function parseAbsoluteUrl(url: string | undefined): URL | undefined {
   return url?.startsWith('http://') === true && URL.canParse(url) ? new URL(url) : undefined;
 }
 
 function tunnel(client: Duplex, head: Buffer, to: Endpoint): void {
   const target = connect({ ...to, noDelay: true });
-  let made = false;
+  let isConnected = false;
   target.once('connect', () => {
-    made = true;
+    isConnected = true;
     client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
     target.write(head);
     target.pipe(client).pipe(target);
   });
   target.on('error', () => undefined);
-  target.on('close', () => (made ? client.destroy() : client.end(NO_TUNNEL)));
+  target.on('close', () => (isConnected ? client.destroy() : client.end(TUNNEL_FAILED_RESPONSE)));
   client.on('error', () => target.destroy());
   client.on('close', () => target.destroy());
 }

@@ -1,4 +1,4 @@
-/** Where something listens. */
+/** The TCP address of a server. */
 export interface Endpoint {
   readonly host: string;
   readonly port: number;

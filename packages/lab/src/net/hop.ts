@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingMessage, type RequestListener, typ
 import { buffer } from 'node:stream/consumers';
 import { LOOPBACK } from 'fake-aisbf/net';
 
-/** A request as it goes on, with its whole body. */
+/** An HTTP request whose body has been read completely. */
 export interface Passed {
   readonly method: string;
   readonly url: string;
@@ -11,34 +11,37 @@ export interface Passed {
   readonly body: Buffer;
 }
 
-/** Sends a request on its usual way through the balancer. Rejects where the connection breaks before the response begins. */
+/** Sends a request through the normal load balancing. Rejects if the connection breaks before the response begins. */
 export type SendOn = (request: Passed) => Promise<IncomingMessage>;
 
-/** Handles requests before the balancer does. @returns false: the request takes its usual way, with nothing of it read */
-export type Hop = (request: IncomingMessage, response: ServerResponse, sendOn: SendOn) => boolean;
+/** A middleware of the lab's balancer. It returns true if it handles the request, or false to pass it on unread. */
+export type Hop = (request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn) => boolean;
 
-/** Reads all of a request. */
+/** Reads a request with its whole body. */
 export async function wholeOf(request: IncomingMessage): Promise<Passed> {
   const { method = 'GET', url = '/', headers } = request;
   return { method, url, headers, body: await buffer(request) };
 }
 
-/** Puts a hop in front of a balancer's own listener; requests that it sends on come back marked, and pass it by. */
-export function behindHop(own: RequestListener, hop: () => Hop | undefined, port: () => number): RequestListener {
-  const mark = `x-${randomUUID()}`;
-  const sendOn: SendOn = ({ method, url, headers, body }) =>
+/**
+ * Puts a middleware in front of the balancer's listener. Requests that the middleware sends come back to the same port with a marker
+ * header, which makes them bypass it.
+ */
+export function behindHop(balance: RequestListener, hop: () => Hop | undefined, port: () => number): RequestListener {
+  const markerHeader = `x-${randomUUID()}`;
+  const sendToBalancer: SendOn = ({ method, url, headers, body }) =>
     new Promise((resolve, reject) => {
       const { 'transfer-encoding': _chunked, ...others } = headers;
       const length = body.length > 0 ? { 'content-length': String(body.length) } : {};
       const to = { host: LOOPBACK, port: port(), method, path: url, agent: false };
-      httpRequest({ ...to, headers: { ...others, ...length, [mark]: '1' } }, resolve)
+      httpRequest({ ...to, headers: { ...others, ...length, [markerHeader]: '1' } }, resolve)
         .on('error', reject)
         .end(body);
     });
   return (request, response) => {
-    const isMarked = request.headers[mark] !== undefined;
-    delete request.headers[mark];
-    if (!isMarked && hop()?.(request, response, sendOn) === true) return;
-    own(request, response);
+    const isMarked = request.headers[markerHeader] !== undefined;
+    delete request.headers[markerHeader];
+    if (!isMarked && hop()?.(request, response, sendToBalancer) === true) return;
+    balance(request, response);
   };
 }

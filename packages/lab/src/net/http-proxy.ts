@@ -5,53 +5,53 @@ import type { Endpoint } from './endpoint.js';
 
 export interface Forwarding {
   readonly to: Endpoint;
-  /** True: nothing is passed on before the answer is complete. */
+  /** Whether the response is buffered until it is complete. */
   readonly held?: boolean;
 }
 
-/** Passes one request on to an HTTP server, and its answer back. */
+/** Forwards one request to an HTTP server, and its response to the client. */
 export type Forward = (request: IncomingMessage, response: ServerResponse, forwarding: Forwarding) => void;
 
 /**
- * Makes a forwarder. Each request gets a connection of its own to the server behind, streams pass as they come, headers already set on the
- * response win over those of the answer, and an answer that breaks off is broken off for the client too.
- * @param failed called where the server behind could not be reached or ended before it answered
+ * Creates a forwarder. Each request gets a new upstream connection, and streams are forwarded as they arrive. Headers that are already
+ * set on the response override the upstream's. If the upstream aborts its response, the client's is aborted too.
+ * @param onFailure is called if the upstream is unreachable or disconnects before it responds
  */
-export function makeForward(failed: (response: ServerResponse, error: Error) => void): Forward {
+export function makeForward(onFailure: (response: ServerResponse, error: Error) => void): Forward {
   const proxy = createProxyServer({ agent: false });
-  const held = new WeakSet<object>();
+  const bufferedResponses = new WeakSet<object>();
 
   proxy.on('proxyRes', (received, _request, response) => {
-    // The connection behind closes; that is no reason to close the client's.
+    // The upstream connection closes after each request, but the client's should stay open.
     for (const name of ['connection', 'keep-alive', ...response.getHeaderNames()]) delete received.headers[name];
-    if (held.has(response)) void passWhole(received, response);
+    if (bufferedResponses.has(response)) void forwardBuffered(received, response);
   });
   proxy.on('error', (error, _request, response) => {
     if (response === undefined || !('writeHead' in response) || response.destroyed) return;
     if (response.headersSent) response.destroy();
-    else failed(response, error);
+    else onFailure(response, error);
   });
 
   return (request, response, forwarding) => {
-    if (forwarding.held === true) held.add(response);
+    if (forwarding.held === true) bufferedResponses.add(response);
     const { host, port } = forwarding.to;
-    // A rejection says once more what the 'error' event said.
+    // A rejection only repeats the 'error' event.
     proxy.web(request, response, { target: `http://${host}:${port}`, selfHandleResponse: forwarding.held === true }).catch(() => undefined);
   };
 }
 
-async function passWhole(received: IncomingMessage, response: ServerResponse): Promise<void> {
+async function forwardBuffered(received: IncomingMessage, response: ServerResponse): Promise<void> {
   try {
     const body = await buffer(received);
     const { 'transfer-encoding': _chunked, ...headers } = received.headers;
     response.writeHead(received.statusCode ?? 502, { ...headers, 'content-length': body.length }).end(body);
   } catch {
-    // It broke off: the client must see that, and no half answer that looks whole.
+    // The upstream aborted. The client must see that, not a partial response that looks complete.
     response.destroy();
   }
 }
 
-/** Answers 502 in plain text. */
+/** Responds with 502 in plain text. */
 export function badGateway(response: ServerResponse, why: string): void {
   response.writeHead(502, { 'content-type': 'text/plain' }).end(`Bad Gateway: ${why}\n`);
 }

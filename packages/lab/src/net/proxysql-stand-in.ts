@@ -5,14 +5,14 @@ import type { Endpoint } from './endpoint.js';
 const HEADER_BYTES = 4;
 const COM_QUERY = 0x03;
 
-/** Numbers and messages: https://proxysql.com/documentation/error-codes */
+/** The error numbers and messages come from https://proxysql.com/documentation/error-codes */
 export const LOCKED_TO_HOSTGROUP = 9006;
-const LOCKED = 'ProxySQL Error: connection is locked to hostgroup 10 but trying to reach hostgroup 20';
+const LOCKED_MESSAGE = 'ProxySQL Error: connection is locked to hostgroup 10 but trying to reach hostgroup 20';
 const CONNECT_TIMEOUT = 9001;
-const NO_SERVER = 'Max connect timeout reached while reaching hostgroup 10 after 10000ms';
+const NO_SERVER_MESSAGE = 'Max connect timeout reached while reaching hostgroup 10 after 10000ms';
 
-/** A `SET` of anything else binds the connection to the writers, as `lock_wait_timeout` does in https://github.com/sysown/proxysql/issues/3940. */
-const TRACKED = /^SET (SESSION |@@session\.)?(NAMES|autocommit|sql_mode|time_zone|TRANSACTION)\b[^,]*$/i;
+/** The variables that ProxySQL tracks. Any other `SET` locks the connection to the writers: see https://github.com/sysown/proxysql/issues/3940. */
+const TRACKED_SET = /^SET (SESSION |@@session\.)?(NAMES|autocommit|sql_mode|time_zone|TRANSACTION)\b[^,]*$/i;
 
 function errorPacket(number: number, state: string, message: string): Buffer {
   const packet = Buffer.concat([Buffer.from([0, 0, 0, 1, 0xff, 0, 0]), Buffer.from(`#${state}${message}`)]);
@@ -22,18 +22,18 @@ function errorPacket(number: number, state: string, message: string): Buffer {
 }
 
 function onPackets(socket: Socket, handle: (packet: Buffer) => void): void {
-  let rest = Buffer.alloc(0);
+  let unparsed = Buffer.alloc(0);
   socket.on('data', (chunk) => {
-    rest = Buffer.concat([rest, chunk]);
-    while (rest.length >= HEADER_BYTES && rest.length >= HEADER_BYTES + rest.readUIntLE(0, 3)) {
-      const end = HEADER_BYTES + rest.readUIntLE(0, 3);
-      handle(rest.subarray(0, end));
-      rest = rest.subarray(end);
+    unparsed = Buffer.concat([unparsed, chunk]);
+    while (unparsed.length >= HEADER_BYTES && unparsed.length >= HEADER_BYTES + unparsed.readUIntLE(0, 3)) {
+      const end = HEADER_BYTES + unparsed.readUIntLE(0, 3);
+      handle(unparsed.subarray(0, end));
+      unparsed = unparsed.subarray(end);
     }
   });
 }
 
-/** Empty for other packets. A command is the first packet of its sequence. */
+/** Returns the SQL of a query packet, or '' for any other packet. A command always has the sequence number 0. */
 const statementOf = (packet: Buffer): string =>
   packet[3] === 0 && packet[HEADER_BYTES] === COM_QUERY ? packet.toString('utf8', HEADER_BYTES + 1).trim() : '';
 
@@ -44,19 +44,21 @@ function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
   let isLocked = false;
   onPackets(client, (packet) => {
     const statement = statementOf(packet);
-    isLocked ||= /^SET /i.test(statement) && !TRACKED.test(statement);
-    if (!hasServers && statement !== '' && !TRACKED.test(statement)) client.write(errorPacket(CONNECT_TIMEOUT, 'HY000', NO_SERVER));
-    else if (isLocked && /^SELECT (?!.*FOR UPDATE$)/is.test(statement)) client.write(errorPacket(LOCKED_TO_HOSTGROUP, 'Y0000', LOCKED));
+    isLocked ||= /^SET /i.test(statement) && !TRACKED_SET.test(statement);
+    if (!hasServers && statement !== '' && !TRACKED_SET.test(statement))
+      client.write(errorPacket(CONNECT_TIMEOUT, 'HY000', NO_SERVER_MESSAGE));
+    else if (isLocked && /^SELECT (?!.*FOR UPDATE$)/is.test(statement))
+      client.write(errorPacket(LOCKED_TO_HOSTGROUP, 'Y0000', LOCKED_MESSAGE));
     else server.write(packet);
   });
 }
 
 /**
- * Not ProxySQL, which neither Debian nor conda-forge has: only how it locks connections when a rule sends `SELECT` to the readers. One MariaDB
- * server is both hostgroups, and connections are not multiplexed.
+ * Starts an imitation of ProxySQL, which neither Debian nor conda-forge packages. It imitates only how connections get locked when a rule
+ * sends `SELECT` to the readers. One MariaDB server acts as both hostgroups, and connections are not multiplexed.
  *
  * @param socket the path to listen on
- * @param hasServers false: logins succeed, and statements fail at once as they do when no server is online
+ * @param hasServers if false, logins succeed but statements fail at once, as they do when no server is online
  */
 export async function startProxysqlStandIn(socket: string, database: Endpoint, { hasServers = true } = {}): Promise<Disposable> {
   const clients = new Set<Socket>();

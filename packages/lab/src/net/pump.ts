@@ -1,76 +1,76 @@
 import type { Socket } from 'node:net';
 import type { Toxics } from './toxics.js';
 
-/** One thing that happened on the one side and has yet to happen on the other. */
-type Parcel = { readonly at: number } & (
+/** An event of the source socket that has not yet been forwarded. `at` is the time at which it arrived. */
+type SocketEvent = { readonly at: number } & (
   | { readonly kind: 'data'; readonly data: Buffer }
   | { readonly kind: 'end' }
   | { readonly kind: 'reset' }
 );
 
 const MAX_BYTES_WAITING = 1 << 20;
-/** A throttled wire hands on as much as it may in this time. */
+/** A throttled connection writes this many milliseconds' worth of data at a time. */
 const SLICE_MS = 50;
 
 /**
- * Carries what `from` sends to `to`, in order, as the toxics allow. Ends and resets are carried like data, so that a silent wire is silent
- * about them too.
- * @param delayed whether this is the direction that the delay applies to
- * @param isLost whether a piece of that size is lost on its way
+ * Forwards one direction of a TCP connection, in order, and applies the "toxics" (injected delay, throttling or silence).
+ * Ends and resets are queued like data, so a silent connection hides them too.
+ * @param delayed whether the injected delay applies to this direction
+ * @param isLost decides whether a chunk of that size is dropped
  */
 export function pump(from: Socket, to: Socket, toxics: Toxics, delayed: boolean, isLost: (bytes: number) => boolean = () => false): void {
-  const parcels: Parcel[] = [];
+  const queue: SocketEvent[] = [];
   let waitingBytes = 0;
   let throttledUntil = 0;
-  const put = (parcel: Parcel) => {
-    parcels.push(parcel);
+  const enqueue = (event: SocketEvent) => {
+    queue.push(event);
     toxics.wake();
   };
   from.on('data', (data: Buffer) => {
     if (isLost(data.length)) return;
     waitingBytes += data.length;
     if (waitingBytes > MAX_BYTES_WAITING) from.pause();
-    put({ kind: 'data', data, at: Date.now() });
+    enqueue({ kind: 'data', data, at: Date.now() });
   });
   from.on('end', () => {
-    // What is behind a gap does not arrive either.
-    if (!isLost(0)) put({ kind: 'end', at: Date.now() });
+    // After lost data, the end of the stream does not arrive either.
+    if (!isLost(0)) enqueue({ kind: 'end', at: Date.now() });
   });
-  from.on('error', () => put({ kind: 'reset', at: Date.now() }));
+  from.on('error', () => enqueue({ kind: 'reset', at: Date.now() }));
   to.on('drain', () => toxics.wake());
   to.on('close', () => toxics.wake());
 
-  /** Milliseconds to wait before the parcel may go; Infinity: until something changes. */
-  const waitFor = (parcel: Parcel | undefined): number => {
-    if (parcel === undefined || toxics.silent || to.writableNeedDrain) return Number.POSITIVE_INFINITY;
-    const arrived = parcel.at + (delayed ? toxics.delayMs : 0);
-    return Math.max(arrived, Number.isFinite(toxics.bytesPerSecond) ? throttledUntil : 0) - Date.now();
+  /** Returns the milliseconds until the event may be forwarded, or Infinity to wait for a change of state. */
+  const waitMsFor = (event: SocketEvent | undefined): number => {
+    if (event === undefined || toxics.silent || to.writableNeedDrain) return Number.POSITIVE_INFINITY;
+    const dueAt = event.at + (delayed ? toxics.delayMs : 0);
+    return Math.max(dueAt, Number.isFinite(toxics.bytesPerSecond) ? throttledUntil : 0) - Date.now();
   };
 
-  /** The rest of a throttled parcel goes back to the head of the queue, so that silence can fall in the middle of it. */
-  const write = (parcel: Parcel & { readonly kind: 'data' }) => {
-    const slice = parcel.data.subarray(0, Math.max(1, Math.floor((toxics.bytesPerSecond * SLICE_MS) / 1000)));
+  /** Writes one slice. The rest returns to the head of the queue, so that silence can begin in the middle of a chunk. */
+  const write = (event: SocketEvent & { readonly kind: 'data' }) => {
+    const slice = event.data.subarray(0, Math.max(1, Math.floor((toxics.bytesPerSecond * SLICE_MS) / 1000)));
     throttledUntil = Date.now() + (slice.length / toxics.bytesPerSecond) * 1000;
-    if (slice.length < parcel.data.length) parcels.unshift({ ...parcel, data: parcel.data.subarray(slice.length) });
+    if (slice.length < event.data.length) queue.unshift({ ...event, data: event.data.subarray(slice.length) });
     to.write(slice);
     waitingBytes -= slice.length;
     if (waitingBytes <= MAX_BYTES_WAITING && from.isPaused()) from.resume();
   };
 
-  const carry = async () => {
+  const forwardQueue = async () => {
     while (!to.destroyed) {
-      const parcel = parcels[0];
-      const wait = waitFor(parcel);
-      if (parcel === undefined || wait > 0) {
-        await toxics.pause(wait);
+      const event = queue[0];
+      const waitMs = waitMsFor(event);
+      if (event === undefined || waitMs > 0) {
+        await toxics.pause(waitMs);
         continue;
       }
-      parcels.shift();
-      if (parcel.kind === 'reset') to.resetAndDestroy();
-      else if (parcel.kind === 'end') to.end();
-      else write(parcel);
-      if (parcel.kind === 'end') return;
+      queue.shift();
+      if (event.kind === 'reset') to.resetAndDestroy();
+      else if (event.kind === 'end') to.end();
+      else write(event);
+      if (event.kind === 'end') return;
     }
   };
-  void carry();
+  void forwardQueue();
 }

@@ -3,13 +3,13 @@ import { pipeline } from 'node:stream';
 import { type Hop, type SendOn, wholeOf } from './hop.js';
 import { badGateway } from './http-proxy.js';
 
-/** The first response goes to the client; nobody wants the other, but both requests are executed. */
-async function respond(request: IncomingMessage, response: ServerResponse, sendOn: SendOn, afterMs: number): Promise<void> {
-  const whole = await wholeOf(request);
-  const first = sendOn(whole);
+/** Sends the faster of the 2 responses to the client and discards the other. Both requests are still executed. */
+async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendOn, afterMs: number): Promise<void> {
+  const buffered = await wholeOf(request);
+  const first = sendToBalancer(buffered);
   let timer: NodeJS.Timeout | undefined;
   const second = new Promise<IncomingMessage>((resolve, reject) => {
-    timer = setTimeout(() => sendOn(whole).then(resolve, reject), afterMs);
+    timer = setTimeout(() => sendToBalancer(buffered).then(resolve, reject), afterMs);
   });
   const received = await Promise.any([first, second]);
   clearTimeout(timer);
@@ -21,11 +21,11 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendO
   pipeline(received, response, () => undefined);
 }
 
-/** Sends a POST to the next node as well when the first has not answered after so many milliseconds. */
+/** A balancer middleware that duplicates a POST to the next node if the first has not responded within `afterMs`. */
 export const repeatingHop =
   (afterMs: number): Hop =>
-  (request, response, sendOn) => {
+  (request, response, sendToBalancer) => {
     if (request.method !== 'POST') return false;
-    respond(request, response, sendOn, afterMs).catch((error: unknown) => badGateway(response, String(error)));
+    respond(request, response, sendToBalancer, afterMs).catch((error: unknown) => badGateway(response, String(error)));
     return true;
   };

@@ -5,32 +5,32 @@ import { LOOPBACK, portOf } from 'fake-aisbf/net';
 import type { Pems } from './certificate.js';
 import type { Endpoint } from './endpoint.js';
 
-/** Ends TLS in front of something that speaks none, as a proxy on a node's machine does. */
+/** A TLS-terminating proxy in front of a plain TCP server, like one on a node's machine. */
 export interface TlsFront {
   readonly port: number;
   close(): void;
 }
 
-/** Whatever ends one side ends the other; who asked sees it. */
-function tie(one: Socket, other: Socket): void {
-  one.pipe(other);
-  one.on('error', () => other.destroy());
-  one.once('close', () => other.destroy());
+/** Pipes one socket into another, and destroys the destination when the source fails or closes. */
+function pipeUntilClosed(source: Socket, destination: Socket): void {
+  source.pipe(destination);
+  source.on('error', () => destination.destroy());
+  source.once('close', () => destination.destroy());
 }
 
-/** Starts one on a free loopback port. It does not keep this process running. */
+/** Starts the proxy on a free loopback port. It does not keep this process alive. */
 export async function startTlsFront(to: Endpoint, pems: Pems): Promise<TlsFront> {
   const open = new Set<Socket>();
   const server = createServer(pems, (client) => {
-    const behind = connect({ ...to, noDelay: true });
-    tie(client, behind);
-    tie(behind, client);
+    const upstream = connect({ ...to, noDelay: true });
+    pipeUntilClosed(client, upstream);
+    pipeUntilClosed(upstream, client);
   });
   server.on('connection', (socket) => {
     open.add(socket);
     socket.once('close', () => open.delete(socket));
   });
-  // A client that hangs up on the certificate is what such a front is for.
+  // Clients are expected to reject some of the lab's certificates.
   server.on('tlsClientError', () => undefined);
   server.unref();
   server.listen(0, LOOPBACK);

@@ -1,4 +1,4 @@
-/** What is wrong with a wire at the moment, and a way to wait until that changes. */
+/** The network faults that a TCP proxy currently injects (Toxiproxy calls them toxics). Callers can wait for them to change. */
 export class Toxics {
   #delayMs = 0;
   #silent = false;
@@ -18,7 +18,7 @@ export class Toxics {
     return this.#bytesPerSecond;
   }
 
-  /** Bytes that come back to one request; of a longer response the rest is lost. */
+  /** The most bytes of a response that are forwarded. The rest is dropped. */
   get longestResponse(): number {
     return this.#longestResponse;
   }
@@ -35,12 +35,12 @@ export class Toxics {
     this.set({ delayMs: 0, silent: false, bytesPerSecond: Number.POSITIVE_INFINITY, longestResponse: Number.POSITIVE_INFINITY });
   }
 
-  /** Lets all who wait look again. */
+  /** Resolves every pending {@link pause}. */
   wake(): void {
     for (const done of [...this.#waiting]) done();
   }
 
-  /** Until something changes, at most so long (milliseconds; Infinity: for ever). */
+  /** Waits until {@link wake} is called or `ms` have passed. `Infinity` means no timeout. */
   pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = Number.isFinite(ms) ? setTimeout(() => done(), ms) : undefined;

@@ -6,23 +6,25 @@ import type { Endpoint } from './endpoint.js';
 import { pump } from './pump.js';
 import { Toxics } from './toxics.js';
 
-/** A TCP proxy between two parts. Toxics are removed, not zeroed. */
+/** A TCP proxy on the link between 2 components of the lab. Its methods inject network faults, which last until {@link revert}. */
 export interface Wire {
   readonly name: string;
   readonly port: number;
+  /** Delays the data that the target sends. */
   delay(ms: number): void;
-  /** Accepts, then silence in both directions. */
+  /** Accepts connections but forwards nothing, in either direction. */
   blackhole(): void;
-  /** Every connection (or every k-th new one) is reset. */
+  /** Resets every connection, or every k-th new one. */
   reset(everyKth?: number): void;
+  /** Limits the bandwidth in both directions. */
   throttle(bytesPerSecond: number): void;
-  /** Of a response that is longer, nothing arrives any more from the piece on that goes beyond so many bytes: a hop with too small an MTU. */
+  /** Drops a response from the chunk that takes it beyond `bytes`, like a link whose MTU is too small. */
   loseLongResponses(bytes: number): void;
-  /** Every k-th new connection leads elsewhere. */
+  /** Sends every k-th new connection to another address. */
   divert(to: Endpoint, everyKth: number): void;
-  /** Stops listening: connections are refused. */
+  /** Stops listening, so that connections are refused. */
   refuse(): Promise<void>;
-  /** Removes all of it. */
+  /** Removes every injected fault. */
   revert(): Promise<void>;
   /** @deprecated Use {@link revert}. */
   heal(): Promise<void>;
@@ -31,27 +33,26 @@ export interface Wire {
 export interface WireOptions {
   readonly name: string;
   readonly to: Endpoint;
-  /** Local address to dial from, so that a store can tell wires apart; used only where binding it works. */
+  /** The local address to connect from, so that a store can identify the node. It is ignored if it cannot be bound. */
   readonly from?: string;
-  /** Default: a free one. */
+  /** The default is a free port. */
   readonly port?: number;
-  /** Address to listen on; default loopback. Another is this machine's own in a network of containers. */
+  /** The address to listen on: loopback by default, or the host's address in a container network. */
   readonly listen?: string;
 }
 
 export interface StartedWire extends Wire {
-  /** Connections accepted so far. */
+  /** The number of connections accepted so far. */
   readonly connections: number;
-  /** Leads new connections elsewhere; open ones are reset. */
+  /** Sends new connections to another address, and resets the open ones. */
   retarget(to: Endpoint): void;
   close(): Promise<void>;
 }
 
 /**
- * Starts a TCP proxy. Toxics, each in force until `heal`: `delay` holds back what the target answers; `throttle` works in both
- * directions; `blackhole` keeps what was sent meanwhile, so that connections go on after healing, and dials nothing;
- * `reset()` also resets what is open, `reset(k)` only every k-th connection accepted from now on. Where the target cannot be reached
- * the client is reset, since it was accepted already.
+ * Starts a TCP proxy. `blackhole` opens no connection to the target and queues the data, so connections resume after `revert`.
+ * `reset()` also resets open connections, whereas `reset(k)` affects only new ones. If the target is unreachable, the client's
+ * connection is reset, because it has already been accepted.
  */
 export async function startWire(options: WireOptions): Promise<StartedWire> {
   const wire = new ProxyWire(options, options.from !== undefined && (await canBind(options.from)) ? options.from : undefined);
@@ -70,7 +71,7 @@ class ProxyWire implements StartedWire {
   #accepted = 0;
   #resets: { readonly everyKth: number; seen: number } | undefined;
   #diverted: { readonly to: Endpoint; readonly everyKth: number; seen: number } | undefined;
-  /** Undefined while refusing or closed. */
+  /** It is undefined while the wire refuses connections, and after it is closed. */
   #server: Server | undefined;
   #hold: PortHold | undefined;
 
@@ -174,43 +175,43 @@ class ProxyWire implements StartedWire {
 
   async #accept(client: Socket): Promise<void> {
     this.#accepted += 1;
-    this.#keep(client);
-    if (this.#isToBeReset()) return void client.resetAndDestroy();
+    this.#track(client);
+    if (this.#shouldResetNext()) return void client.resetAndDestroy();
     while (this.#toxics.silent && !client.destroyed) await this.#toxics.pause(Number.POSITIVE_INFINITY);
     if (client.destroyed) return;
     const target = connect({
-      ...this.#target(),
+      ...this.#nextTarget(),
       noDelay: true,
       allowHalfOpen: true,
       ...omitUndefined({ localAddress: this.#from }),
     });
-    this.#keep(target);
-    // Since the client last said something.
-    let responded = 0;
-    client.on('data', () => (responded = 0));
+    this.#track(target);
+    // Counts the response bytes since the client last sent data.
+    let responseBytes = 0;
+    client.on('data', () => (responseBytes = 0));
     const isLost = (bytes: number): boolean => {
-      responded += bytes;
-      return responded > this.#toxics.longestResponse;
+      responseBytes += bytes;
+      return responseBytes > this.#toxics.longestResponse;
     };
     pump(client, target, this.#toxics, false);
     pump(target, client, this.#toxics, true, isLost);
   }
 
-  #target(): Endpoint {
+  #nextTarget(): Endpoint {
     if (this.#diverted === undefined) return this.#to;
     this.#diverted.seen += 1;
     return this.#diverted.seen % this.#diverted.everyKth === 0 ? this.#diverted.to : this.#to;
   }
 
-  #isToBeReset(): boolean {
+  #shouldResetNext(): boolean {
     if (this.#resets === undefined) return false;
     this.#resets.seen += 1;
     return this.#resets.seen % this.#resets.everyKth === 0;
   }
 
-  #keep(socket: Socket): void {
+  #track(socket: Socket): void {
     this.#sockets.add(socket);
-    // Errors are carried by the pump; a socket that has none yet must not end the process.
+    // `pump` forwards errors. This handler keeps an error from crashing the process before `pump` is attached.
     socket.on('error', () => undefined);
     socket.once('close', () => this.#sockets.delete(socket));
   }

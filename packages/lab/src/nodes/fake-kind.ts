@@ -19,7 +19,10 @@ function scriptAndArgs(node: ContainedStart, repair: boolean): readonly string[]
   ];
 }
 
-/** Our own server: same files, same tables, same keys as released AISBF. `repair`: what kept a release from opening MySQL is switched off. */
+/**
+ * Starts fake nodes: a server of this project with the same files, tables and Redis keys as released AISBF.
+ * `repair` turns off the imitated bug that keeps some releases from connecting to MySQL.
+ */
 export function fakeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
   return {
     name: 'fake',
@@ -30,7 +33,7 @@ export function fakeKind({ repair }: { readonly repair: boolean } = { repair: fa
         name: node.id,
         command: process.execPath,
         args: scriptAndArgs(node, repair),
-        // As a released node: nothing of our own surroundings. NODE_EXTRA_CA_CERTS alone would cost each start 0.15 s of processor time.
+        // Like a released node, it inherits no other variables. NODE_EXTRA_CA_CERTS alone would add 0.15 s of CPU time to each start.
         env: {
           PATH: process.env['PATH'],
           HOME: node.home,

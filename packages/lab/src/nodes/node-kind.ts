@@ -4,45 +4,46 @@ import type { Warden } from '../process/warden.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 
-/** What a node's process is started with, besides the files in its HOME. */
+/** The settings for starting a node's process, apart from the files in its home directory. */
 export interface NodeStart {
   readonly id: string;
   readonly home: string;
   readonly port: number;
   readonly contract: LabContract;
   readonly release: string;
-  /** Switches that only a fake node has. */
+  /** Switches that make a fake node misbehave. Released nodes have none. */
   readonly quirks: readonly string[];
-  /** How many processes serve the port of a fake node; default: 1. */
+  /** The number of processes that serve a fake node's port. The default is 1. */
   readonly workers?: number | undefined;
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
   readonly warden: Warden;
 }
 
-/** What a node in a container is started with, besides the files in its HOME. */
+/** The settings for starting a node in a container. */
 export type ContainedStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
 
 /** How a node's container is started. */
 export interface ContainedLaunch {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** What of this machine it must see, under the same paths and read-only. */
+  /** The host paths to mount, read-only and at the same paths. */
   readonly mounts: readonly string[];
   readonly workingDir?: string;
   readonly readyTimeoutMs: number;
 }
 
-/** A kind of node: our own fake, or released AISBF. Both read the same files. */
+/** Knows how to start one kind of node: this project's fake, or released AISBF. Both read the same configuration files. */
 export interface NodeKind {
   readonly name: NodeKindName;
-  /** True, or why nodes of that spec cannot be started here and what to do about it. */
+  /** Returns true, or the reason why such nodes cannot be started here and what to do about it. */
   available(spec: Pick<LabSpec, 'contract' | 'release'>): Promise<true | string>;
-  /** The tables that such nodes work with, and the rows that a first start puts in, as SQL to be run in an empty schema. */
+  /** Returns SQL for an empty schema that creates the nodes' tables and the rows that a first start inserts. */
   tables(spec: LabSpec, server: Mariadb, warden: Warden): Promise<string>;
-  /** Resolves once `GET /` answers. */
+  /** Starts a node as a local process, and resolves once `GET /` succeeds. */
   start(node: NodeStart): Promise<Child>;
-  /** The role of the image that its containers are of. */
+  /** Selects the image for the nodes' containers. */
   readonly imageRole: 'node' | 'aisbf';
+  /** Returns the command, environment and mounts that start a node in a container. */
   contained(node: ContainedStart): Promise<ContainedLaunch>;
 }

@@ -5,22 +5,22 @@ import { realTables } from '../real/tables.js';
 import { send } from '../send.js';
 import type { NodeKind, NodeStart } from './node-kind.js';
 
-/** Three at once on two busy cores take up to 50 s. */
-const TIMEOUT_MS = 150_000;
+/** Starting 3 nodes at once on 2 busy cores takes up to 50 s. */
+const READY_TIMEOUT_MS = 150_000;
 
 async function start(node: NodeStart, options: LaunchOptions) {
-  const ready = installed(node.release);
-  if (ready !== true) throw new Error(`Failed to start ${node.id}: ${ready}.`);
+  const installation = installed(node.release);
+  if (installation !== true) throw new Error(`Failed to start ${node.id}: ${installation}.`);
   return startChild({
     ...(await launchOf(node, options)),
     name: node.id,
     warden: node.warden,
     ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 5000 })).status === 200,
-    readyTimeoutMs: TIMEOUT_MS,
+    readyTimeoutMs: READY_TIMEOUT_MS,
   });
 }
 
-/** Released AISBF from its Python package, as shipped or repaired in memory. */
+/** Starts nodes of released AISBF from its Python package, as shipped or patched in memory. */
 export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
   return {
     name: 'real',
@@ -28,14 +28,14 @@ export function realKind(options: LaunchOptions = { repair: false }): NodeKind {
       if (contract !== 'aisbf-0.99') return `no released AISBF keeps the contract ${contract}. Please use --node-kind fake`;
       return installed(release);
     },
-    // A release that cannot open MySQL makes no tables there; the tables are those it means to make.
+    // A release that cannot connect to MySQL creates no tables there, so the schema always comes from a patched node.
     tables: (spec, server, warden) => realTables({ spec, server, warden, start: (node) => start(node, { repair: true }) }),
     start: (node) => start(node, options),
     imageRole: 'aisbf',
     async contained(node) {
-      const ready = installed(node.release);
-      if (ready !== true) throw new Error(`Failed to start ${node.id}: ${ready}.`);
-      return { ...containedLaunch(node, options), readyTimeoutMs: TIMEOUT_MS };
+      const installation = installed(node.release);
+      if (installation !== true) throw new Error(`Failed to start ${node.id}: ${installation}.`);
+      return { ...containedLaunch(node, options), readyTimeoutMs: READY_TIMEOUT_MS };
     },
   };
 }

@@ -14,20 +14,20 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
   readonly warden: Warden;
-  /** Asked again and again until it says true; a rejection counts as "not yet". */
+  /** A readiness test that is polled until it returns true. A rejection counts as "not ready yet". */
   readonly ready: () => Promise<boolean>;
   readonly readyTimeoutMs: number;
 }
 
-/** A process group of the lab. */
+/** A child process of the lab, with its process group. */
 export interface Child {
   readonly name: string;
   readonly pid: number;
   alive(): boolean;
-  /** Exit code, null when a signal ended it. */
+  /** Resolves with the exit code, or with null if a signal ended the process. */
   readonly exited: Promise<number | null>;
   logTail(lines?: number): string;
-  /** TERM, then KILL. */
+  /** Sends SIGTERM, and SIGKILL after 5 s. */
   stop(): Promise<void>;
   kill(): Promise<void>;
   freeze(): void;
@@ -35,21 +35,21 @@ export interface Child {
 }
 
 const TERM_TIMEOUT_MS = 5_000;
-// Often enough to lose little time, and seldom enough that waiting costs hardly any processor: several nodes start at once.
-const ASK_AGAIN_MS = 75;
+// Several nodes start at once, so a shorter interval would cost noticeable CPU time.
+const POLL_INTERVAL_MS = 75;
 
 /**
- * Starts a process in a group of its own, with its output in a log file of the warden's folder, and waits until it is ready.
- * @throws with the reason and the last log lines when it ends, or is not ready in time; it is killed then
+ * Starts a process in its own process group, logs its output to a file in the lab's folder, and waits until it is ready.
+ * @throws with the reason and the last log lines if it exits or is not ready in time; the process is then killed
  */
 export async function startChild(options: ChildOptions): Promise<Child> {
   const { name, warden } = options;
   mkdirSync(join(warden.dir, 'logs'), { recursive: true });
   const logFile = join(warden.dir, 'logs', `${name}.log`);
-  const child = await spawned(options, logFile);
-  const started = handle(name, child.process, child.pid, child.exited, logFile);
+  const child = await spawnLogged(options, logFile);
+  const started = createHandle(name, child.process, child.pid, child.exited, logFile);
   try {
-    await becameReady(options, started);
+    await waitUntilReady(options, started);
   } catch (cause) {
     await started.kill();
     const why = cause instanceof Error ? cause.message : String(cause);
@@ -66,7 +66,7 @@ interface Spawned {
   readonly exited: Promise<number | null>;
 }
 
-async function spawned({ name, command, args, env, cwd, warden }: ChildOptions, logFile: string): Promise<Spawned> {
+async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptions, logFile: string): Promise<Spawned> {
   const log = openSync(logFile, 'a');
   try {
     const child = spawn(command, args, {
@@ -79,7 +79,7 @@ async function spawned({ name, command, args, env, cwd, warden }: ChildOptions, 
     if (pid !== undefined) warden.adopt(pid);
     const exited = new Promise<number | null>((resolve) =>
       child.once('exit', (code) => {
-        // What the leader leaves behind goes with it, and only now: later its number may be somebody else's.
+        // Kill the rest of the group now, because the pid may later be reused.
         if (pid !== undefined) signalGroup(pid, 'SIGKILL');
         resolve(code);
       }),
@@ -94,7 +94,7 @@ async function spawned({ name, command, args, env, cwd, warden }: ChildOptions, 
   }
 }
 
-function handle(name: string, child: ChildProcess, pid: number, exited: Promise<number | null>, logFile: string): Child {
+function createHandle(name: string, child: ChildProcess, pid: number, exited: Promise<number | null>, logFile: string): Child {
   const alive = () => child.exitCode === null && child.signalCode === null;
   const signal = (kind: NodeJS.Signals) => {
     if (alive()) signalGroup(pid, kind);
@@ -114,12 +114,12 @@ function handle(name: string, child: ChildProcess, pid: number, exited: Promise<
     alive,
     logTail: (lines = 20) => readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n'),
     async stop() {
-      // A frozen process hears TERM only when it is thawed.
+      // A suspended process handles SIGTERM only after SIGCONT.
       signal('SIGTERM');
       signal('SIGCONT');
-      const patience = new AbortController();
-      await Promise.race([exited, sleep(TERM_TIMEOUT_MS, undefined, { signal: patience.signal }).catch(() => undefined)]);
-      patience.abort();
+      const gracePeriod = new AbortController();
+      await Promise.race([exited, sleep(TERM_TIMEOUT_MS, undefined, { signal: gracePeriod.signal }).catch(() => undefined)]);
+      gracePeriod.abort();
       await kill();
     },
     kill,
@@ -132,35 +132,35 @@ function signalGroup(pid: number, kind: NodeJS.Signals): void {
   try {
     process.kill(-pid, kind);
   } catch (error) {
-    // No such group: everything in it has ended, which is all that a signal here can want.
+    // ESRCH means that the whole group has already exited.
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
   }
 }
 
-async function becameReady({ ready, readyTimeoutMs }: ChildOptions, child: Child): Promise<void> {
-  const over = new AbortController();
+async function waitUntilReady({ ready, readyTimeoutMs }: ChildOptions, child: Child): Promise<void> {
+  const finished = new AbortController();
   let lastError: unknown;
-  const sending = (async () => {
-    while (!over.signal.aborted) {
-      const is = await ready().catch((error: unknown) => {
+  const polling = (async () => {
+    while (!finished.signal.aborted) {
+      const isReady = await ready().catch((error: unknown) => {
         lastError = error;
         return false;
       });
-      if (is) return;
-      await sleep(ASK_AGAIN_MS);
+      if (isReady) return;
+      await sleep(POLL_INTERVAL_MS);
     }
   })();
-  const dying = child.exited.then((code) => {
+  const exit = child.exited.then((code) => {
     throw new Error(code === null ? 'it was ended by a signal' : `it ended with code ${code}`);
   });
-  const waiting = sleep(readyTimeoutMs, undefined, { signal: over.signal }).then(() => {
+  const timeout = sleep(readyTimeoutMs, undefined, { signal: finished.signal }).then(() => {
     throw new Error(`it was not ready within ${readyTimeoutMs} ms`, { cause: lastError });
   });
   // The losers of the race must not become unhandled rejections.
-  for (const loser of [dying, waiting]) loser.catch(() => undefined);
+  for (const loser of [exit, timeout]) loser.catch(() => undefined);
   try {
-    await Promise.race([sending, dying, waiting]);
+    await Promise.race([polling, exit, timeout]);
   } finally {
-    over.abort();
+    finished.abort();
   }
 }

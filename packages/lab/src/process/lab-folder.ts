@@ -3,16 +3,17 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { identify, isAlive, type ProcessIdentity, pidNamespace } from './process-identity.js';
 
-/** Every process of a lab carries this variable; its value is the lab's folder. */
+/** Every process of a lab has this environment variable. Its value is the lab's folder. */
 export const FOLDER_VARIABLE = 'AISBF_CHECK_LAB_DIR';
 
 const PREFIX = 'aisbf-lab-';
-const ADOPTED = 'adopted';
-const MAX_PATH = 60;
+/** The file in a lab's folder that lists the lab's processes. */
+const PROCESS_LIST_FILE = 'adopted';
+const MAX_PATH_LENGTH = 60;
 
 /**
- * Makes the folder of a lab. Its name says who owns it (process namespace, pid, start time), so that there is no moment in which it
- * exists without an owner.
+ * Creates a lab's temporary folder. Its name identifies the owning process (pid namespace, pid and start time), so that the folder never
+ * exists without a known owner.
  */
 export function makeLabFolder(): string {
   const owner = identify(process.pid);
@@ -24,7 +25,7 @@ export function makeLabFolder(): string {
   return mkdtempSync(join(labTmpdir(name.length), name));
 }
 
-/** Folders of dead owners of this very user and process namespace. */
+/** Returns the lab folders of this user and pid namespace whose owning process has died. */
 export function abandonedFolders(): readonly string[] {
   const folders = new Set([tmpdir(), '/tmp'].filter((folder) => existsSync(folder)));
   return [...folders].flatMap((folder) =>
@@ -35,19 +36,19 @@ export function abandonedFolders(): readonly string[] {
   );
 }
 
-/** Whether a lab's folder, by its name, belongs to a dead owner of this process namespace; it need not exist any more. */
+/** Whether the folder's name identifies a dead process of this pid namespace. The folder need not exist. */
 export function isAbandoned(folder: string): boolean {
   const owner = ownerOf(basename(folder));
   return owner !== undefined && !isAlive(owner);
 }
 
-/** Notes a process in the folder itself, so that any later sweep knows it too. */
+/** Records a process in the lab's folder, so that any later cleanup can find it. */
 export function noteAdopted(folder: string, identity: ProcessIdentity): void {
-  appendFileSync(join(folder, ADOPTED), `${identity.pid} ${identity.startTime}\n`);
+  appendFileSync(join(folder, PROCESS_LIST_FILE), `${identity.pid} ${identity.startTime}\n`);
 }
 
 export function adoptedIn(folder: string): readonly ProcessIdentity[] {
-  const file = join(folder, ADOPTED);
+  const file = join(folder, PROCESS_LIST_FILE);
   if (!existsSync(file)) return [];
   return readFileSync(file, 'utf8')
     .split('\n')
@@ -61,7 +62,7 @@ function ownerOf(name: string): ProcessIdentity | undefined {
   return { pid: Number(match[2]), startTime: match[3] };
 }
 
-/** A folder of that name may have been planted by another user of the machine, or be a link to elsewhere. */
+/** Whether the path is a real folder of this user. Another user may have planted a folder or a symlink with a lab's name. */
 function isOurs(path: string): boolean {
   try {
     const stat = lstatSync(path);
@@ -71,8 +72,8 @@ function isOurs(path: string): boolean {
   }
 }
 
-/** A long TMPDIR (as on macOS) would break the limit of Unix sockets. */
+/** Falls back to /tmp if TMPDIR is so long (as on macOS) that Unix socket paths would exceed their limit. */
 function labTmpdir(nameLength: number): string {
-  const usual = tmpdir();
-  return usual.length + 1 + nameLength + 6 < MAX_PATH || !existsSync('/tmp') ? usual : '/tmp';
+  const systemTmpdir = tmpdir();
+  return systemTmpdir.length + 1 + nameLength + 6 < MAX_PATH_LENGTH || !existsSync('/tmp') ? systemTmpdir : '/tmp';
 }

@@ -3,11 +3,11 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { findUpSync } from 'find-up-simple';
 
-/** What a person can do about something that is missing: in the repository its scripts help, which no package has. */
-export const byScript = (script: string, otherwise: string): string =>
-  /[\\/]node_modules[\\/]/.test(import.meta.dirname) ? otherwise : script;
+/** Picks the advice for an error message: `inRepository` can name the repository's scripts, which an installed package lacks. */
+export const byScript = (inRepository: string, inPackage: string): string =>
+  /[\\/]node_modules[\\/]/.test(import.meta.dirname) ? inPackage : inRepository;
 
-function built(script: string): string {
+function requireBuilt(script: string): string {
   if (!existsSync(script)) {
     const remedy = byScript('run npm run build', 'reinstall aisbf-check-lab');
     throw new Error(`Failed to find ${script}: the package is not built. Please ${remedy}.`);
@@ -15,8 +15,8 @@ function built(script: string): string {
   return script;
 }
 
-/** The nearest of these above this file; the same from `src` and from `dist`. */
-function above(name: string): string {
+/** Finds the nearest file of that name above this module. The result is the same from `src` and from `dist`. */
+function findAbove(name: string): string {
   const file = findUpSync(name, { cwd: import.meta.dirname });
   if (file === undefined)
     throw new Error(`Failed to find ${name}: it is in no folder above ${import.meta.dirname}. Please reinstall aisbf-check-lab.`);
@@ -30,10 +30,10 @@ export const fakeFolder = (): string => dirname(createRequire(import.meta.url).r
  * The path of a compiled script of this package, so that child processes run plain JavaScript even when the caller runs from `src`.
  * @param relative path below `dist`, for example `process/warden-main.js`
  */
-export const labScript = (relative: string): string => built(join(dirname(above('package.json')), 'dist', relative));
+export const labScript = (relative: string): string => requireBuilt(join(dirname(findAbove('package.json')), 'dist', relative));
 
-/** The same of the package with the fake nodes and providers, for example `node/main.js`. */
-export const fakeScript = (relative: string): string => built(join(fakeFolder(), 'dist', relative));
+/** Returns the path of a compiled script of the fake-aisbf package, such as `node/main.js`. */
+export const fakeScript = (relative: string): string => requireBuilt(join(fakeFolder(), 'dist', relative));
 
-/** The path of a file in `docker`, which stands beside the packages in the repository, and in this one where it is installed. */
-export const dockerPath = (...names: string[]): string => join(dirname(above(join('docker', 'compose.yaml'))), ...names);
+/** Returns the path of a file in the `docker` folder, which is at the repository's root or inside the installed package. */
+export const dockerPath = (...names: string[]): string => join(dirname(findAbove(join('docker', 'compose.yaml'))), ...names);

@@ -10,7 +10,7 @@ function packagesFolder(root: string): string {
   return file.slice(0, file.indexOf(marker) + marker.length - 1);
 }
 
-/** What a container must see to run a fake node; under the same paths, so that nothing is told twice. */
+/** Returns the host folders that a container needs to run a fake node. They are mounted at the same paths, so no path needs translating. */
 export function packageMounts(): readonly string[] {
   const root = fakeFolder();
   const folders = [packagesFolder(root), root, releasesFolder()];

@@ -1,14 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
-/** A process that cannot be mistaken for a later one with the same number. */
+/** Identifies a process by pid and start time, so that it cannot be confused with a later process that reuses the pid. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Opaque; compared only for equality. */
+  /** An opaque value that is only compared for equality. */
   readonly startTime: string;
 }
 
-/** The identity of a living process; undefined where it is gone or a zombie (which is no proof of life). */
+/** Returns the identity of a running process, or undefined if it has exited or is a zombie. */
 export function identify(pid: number): ProcessIdentity | undefined {
   const startTime = process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
   return startTime === undefined ? undefined : { pid, startTime };
@@ -18,7 +18,7 @@ export function isAlive(identity: ProcessIdentity): boolean {
   return identify(identity.pid)?.startTime === identity.startTime;
 }
 
-/** Processes see only those of their own namespace: whoever shares a temporary folder across containers must not judge the others. */
+/** Returns the id of this pid namespace. Containers may share a temporary folder, but cannot see whether each other's processes run. */
 export function pidNamespace(): string {
   try {
     return Number(/\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0] ?? 0).toString(36);
@@ -27,7 +27,7 @@ export function pidNamespace(): string {
   }
 }
 
-/** Living processes whose environment holds `NAME=VALUE`; those of other users cannot be seen. Linux only, elsewhere none. */
+/** Returns this user's running processes whose environment has `NAME=VALUE`. It finds none on systems other than Linux. */
 export function processesWith(name: string, value: string): readonly ProcessIdentity[] {
   if (process.platform !== 'linux') return [];
   return readdirSync('/proc')
@@ -41,7 +41,7 @@ function environmentOf(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
   } catch {
-    // Gone meanwhile, or somebody else's: not ours in either case.
+    // The process has exited or belongs to another user.
     return [];
   }
 }

@@ -1,13 +1,13 @@
 /**
- * The warden's own process: waits until the pipe from its owner closes, for whatever reason, and ends the lab then.
- * Argument: the lab's folder.
+ * The entry point of a lab's watchdog process (the "warden"). It waits until the pipe from the lab's process closes, for any reason, and
+ * then kills the lab's processes and removes its folder. Its argument is the lab's folder.
  */
 import { endLab } from './end-lab.js';
 
 const folder = process.argv[2];
 if (folder === undefined) throw new Error('Failed to start the warden: no folder given. Please start it through startWarden().');
 
-// The owner's terminal and service manager speak to the owner; the warden ends when the owner has.
+// Signals from a terminal or a service manager are meant for the lab's process. The watchdog must outlive it to clean up.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
 
 process.stdin.resume();

@@ -6,59 +6,59 @@ import { abandonedFolders, makeLabFolder, noteAdopted } from './lab-folder.js';
 import { labScript } from './package-files.js';
 import { identify } from './process-identity.js';
 
-/** Removes what dead runners left behind (their warden was killed too); living neighbours are left alone. */
+/** Cleans up the labs whose process and watchdog were both killed. Running labs are not touched. */
 export async function sweep(): Promise<void> {
   await Promise.all(abandonedFolders().map(endLab));
 }
 
-/** Ends everything a lab started and removes its folder, also when its owner is killed. */
+/** A lab's watchdog. It kills everything that the lab started and removes its folder, even if the lab's own process is killed. */
 export interface Warden {
-  /** Temporary folder of this lab; its path is short enough for Unix sockets. */
+  /** The lab's temporary folder. Its path is short enough for Unix sockets. */
   readonly dir: string;
-  /** Takes a process group into care: it will be killed when the owner releases or dies. */
+  /** Registers a process group, which is killed on {@link release} or when this process dies. */
   adopt(pid: number): void;
-  /** Something of the owner's own to let go of after all processes have ended, for example a port kept for one of them. */
-  onRelease(letGo: () => void): void;
-  /** Kills what is left and removes the folder. May be called twice. */
+  /** Registers a callback that runs after all processes have exited, for example to free a reserved port. */
+  onRelease(callback: () => void): void;
+  /** Kills the remaining processes and removes the folder. It is safe to call twice. */
   release(): Promise<void>;
 }
 
 /**
- * Starts a warden: a detached process that holds a pipe from this one. When the pipe closes, by `release` or because this process
- * died in any way, it kills all adopted process groups and removes the folder. Leftovers of dead owners are swept first.
+ * Starts a watchdog: a detached process that holds a pipe from this one. When the pipe closes, through `release` or because this process
+ * died, it kills all registered process groups and removes the folder. The leftovers of dead labs are cleaned up first.
  */
 export async function startWarden(): Promise<Warden> {
   const script = labScript('process/warden-main.js');
   await sweep();
   const dir = makeLabFolder();
-  // Our own surroundings may be another lab's: the keeper belongs to none.
+  // This process may itself run inside a lab. The watchdog must not inherit that lab's variable, or it would be killed with it.
   const env = { PATH: process.env['PATH'] };
-  const keeper = spawn(process.execPath, [script, dir], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', env });
-  const ended = once(keeper, 'exit');
-  await once(keeper, 'spawn');
-  // The keeper outlives us by design, so it must not keep us alive.
-  keeper.unref();
-  keeper.stdin.on('error', () => undefined);
+  const watchdog = spawn(process.execPath, [script, dir], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', env });
+  const ended = once(watchdog, 'exit');
+  await once(watchdog, 'spawn');
+  // The watchdog is meant to outlive this process, so it must not keep it alive.
+  watchdog.unref();
+  watchdog.stdin.on('error', () => undefined);
 
-  const held = new Set<() => void>();
+  const releaseCallbacks = new Set<() => void>();
   return {
     dir,
-    onRelease(letGo) {
-      held.add(letGo);
+    onRelease(callback) {
+      releaseCallbacks.add(callback);
     },
     adopt(pid) {
       const identity = identify(pid);
-      // A child that is dead before it could be adopted needs no care.
+      // A child that has already exited needs no cleanup.
       if (identity !== undefined) noteAdopted(dir, identity);
     },
     async release() {
-      keeper.ref();
-      keeper.stdin.end();
+      watchdog.ref();
+      watchdog.stdin.end();
       await ended;
-      // The keeper may itself have been killed: what it left is ended here.
+      // The folder remains if the watchdog itself was killed.
       if (existsSync(dir)) await endLab(dir);
-      for (const letGo of held) letGo();
-      held.clear();
+      for (const callback of releaseCallbacks) callback();
+      releaseCallbacks.clear();
     },
   };
 }

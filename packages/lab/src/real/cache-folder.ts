@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import process from 'node:process';
 
 /**
- * Where installed releases are kept between labs: `$XDG_CACHE_HOME/aisbf-check`, else `~/.cache/aisbf-check`, else a folder of this user
- * below the temporary one.
- * @throws if none of them can be written to
+ * Returns the folder that keeps installed AISBF releases between labs: `$XDG_CACHE_HOME/aisbf-check` or `~/.cache/aisbf-check`, with a
+ * per-user temporary folder as the fallback.
+ * @throws if neither is writable
  */
 export function cacheFolder(): string {
-  const given = process.env['XDG_CACHE_HOME'];
-  const usual = given?.startsWith('/') ? given : join(homedir(), '.cache');
-  const candidates = [join(usual, 'aisbf-check'), join(tmpdir(), `aisbf-check-cache-${process.getuid?.() ?? 0}`)];
+  const xdgCacheHome = process.env['XDG_CACHE_HOME'];
+  const userCache = xdgCacheHome?.startsWith('/') ? xdgCacheHome : join(homedir(), '.cache');
+  const candidates = [join(userCache, 'aisbf-check'), join(tmpdir(), `aisbf-check-cache-${process.getuid?.() ?? 0}`)];
   const found = candidates.find(canWrite);
   if (found !== undefined) return found;
   throw new Error(

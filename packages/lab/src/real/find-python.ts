@@ -3,45 +3,45 @@ import { execa } from 'execa';
 import { findBinary } from '../stores/find-binary.js';
 import { installAdvice } from '../stores/install-advice.js';
 
-const NAMES = ['python3', 'python3.14', 'python3.13', 'python3.12', 'python3.11'] as const;
-const OLDEST = 'sys.version_info >= (3, 11)';
-const APT = ['install', '-y', '-qq', '--no-install-recommends', 'python3', 'python3-venv'] as const;
+const PYTHON_COMMANDS = ['python3', 'python3.14', 'python3.13', 'python3.12', 'python3.11'] as const;
+const VERSION_TEST = 'sys.version_info >= (3, 11)';
+const APT_INSTALL_ARGS = ['install', '-y', '-qq', '--no-install-recommends', 'python3', 'python3-venv'] as const;
 
-async function serves(command: string): Promise<boolean> {
-  const sent = await execa(command, ['-c', `import sys, venv, ensurepip; sys.exit(0 if ${OLDEST} else 1)`], {
+async function isSuitable(command: string): Promise<boolean> {
+  const result = await execa(command, ['-c', `import sys, venv, ensurepip; sys.exit(0 if ${VERSION_TEST} else 1)`], {
     reject: false,
     stdio: 'ignore',
   });
-  return sent.exitCode === 0;
+  return result.exitCode === 0;
 }
 
-async function find(): Promise<string | undefined> {
-  for (const name of NAMES) {
+async function findInstalled(): Promise<string | undefined> {
+  for (const name of PYTHON_COMMANDS) {
     const command = findBinary(name);
-    if (command !== undefined && (await serves(command))) return command;
+    if (command !== undefined && (await isSuitable(command))) return command;
   }
   return undefined;
 }
 
 /**
- * A Python of 3.11 or newer that can make virtual environments; installed with apt-get where it is missing and we are root.
+ * Finds Python 3.11 or newer with venv support. If it is missing and this process is root, installs it with apt-get.
  * @throws with the command that would install it
  */
 export async function findPython(log: (line: string) => void): Promise<string> {
-  const found = await find();
+  const found = await findInstalled();
   if (found !== undefined) return found;
-  const wanted = `apt-get ${APT.filter((word) => word !== '-qq').join(' ')}`;
+  const installCommand = `apt-get ${APT_INSTALL_ARGS.filter((word) => word !== '-qq').join(' ')}`;
   const apt = findBinary('apt-get');
   if (process.getuid?.() !== 0 || apt === undefined) {
     throw new Error(
       `Failed to find Python 3.11 or newer with venv. Please ${installAdvice({ apt: 'python3 python3-venv', brew: 'python' })}`,
     );
   }
-  log(wanted);
+  log(installCommand);
   const env = { DEBIAN_FRONTEND: 'noninteractive' };
   await execa(apt, ['update', '-qq'], { env, reject: false, stdio: 'ignore' });
-  await execa(apt, APT, { env, reject: false, stdio: 'ignore' });
-  const then = await find();
-  if (then !== undefined) return then;
-  throw new Error(`Failed to install Python 3.11 or newer with venv. Please run: ${wanted}`);
+  await execa(apt, APT_INSTALL_ARGS, { env, reject: false, stdio: 'ignore' });
+  const installed = await findInstalled();
+  if (installed !== undefined) return installed;
+  throw new Error(`Failed to install Python 3.11 or newer with venv. Please run: ${installCommand}`);
 }

@@ -13,31 +13,32 @@ export interface Launch {
 }
 
 export interface LaunchOptions {
-  /** Repairs in memory what keeps a release (0.99.92) from opening MySQL. */
+  /** Patches, in memory, the bug that keeps release 0.99.92 from connecting to MySQL. */
   readonly repair: boolean;
 }
 
-const NOBODY = ['--user', '--map-user=65534', '--map-group=65534'] as const;
+const AS_NOBODY_ARGS = ['--user', '--map-user=65534', '--map-group=65534'] as const;
 
 /**
- * Released AISBF run by root logs to one folder of the machine, shared by all its nodes and left behind; run by anybody else below its
- * HOME. In a user namespace it is somebody else, and its files still belong to whoever runs the lab. undefined: there are none here.
+ * Returns the path of `unshare`, or undefined if user namespaces are unavailable. As root, AISBF logs to a system folder that all nodes
+ * would share and leave behind; as any other user it logs below HOME. In a user namespace it is not root, and its files still belong to
+ * the user who runs the lab.
  */
-async function unshare(): Promise<string | undefined> {
+async function findUnshare(): Promise<string | undefined> {
   const command = findBinary('unshare');
   if (command === undefined) return undefined;
-  const tried = await execa(command, [...NOBODY, 'true'], { reject: false, stdio: 'ignore' });
+  const tried = await execa(command, [...AS_NOBODY_ARGS, 'true'], { reject: false, stdio: 'ignore' });
   return tried.exitCode === 0 ? command : undefined;
 }
 
-/** As the libraries of a node read it. */
+/** The environment variables for Python and the node's libraries. */
 const pythonSettings = () => ({
   LANG: 'C.UTF-8',
   PYTHONDONTWRITEBYTECODE: '1',
   no_proxy: 'localhost,127.0.0.1',
   NO_PROXY: 'localhost,127.0.0.1',
-  // A folder without certificates. AISBF makes a TLS client for every request, and reads all authorities of the machine each time: more than
-  // half of a node's processor time. In a lab it has nobody to trust.
+  // This folder has no certificates, and a lab needs none. AISBF creates a TLS client for every request and would load all system
+  // certificates each time, which takes more than half of a node's CPU time.
   SSL_CERT_DIR: dirname(launcherFile()),
 });
 
@@ -46,7 +47,7 @@ function environment(node: NodeStart): Launch['env'] {
     ...pythonSettings(),
     PATH: process.env['PATH'],
     HOME: node.home,
-    // Lower case for some libraries, upper case for others; https too, so that no node of a lab talks to the world.
+    // Libraries differ in the case that they read. HTTPS is proxied too, so that no node can reach the internet.
     http_proxy: node.proxy,
     HTTP_PROXY: node.proxy,
     https_proxy: node.proxy,
@@ -55,21 +56,21 @@ function environment(node: NodeStart): Launch['env'] {
   };
 }
 
-/** How a node of released AISBF is started: from its package's folder, nothing of it changed. */
+/** Returns the command that starts a released AISBF node as a local process, from its unmodified package. */
 export async function launchOf(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
   const { python, share } = places();
-  const root = process.getuid?.() === 0;
-  const namespace = root ? await unshare() : undefined;
-  const switches = [...(repair ? ['--repair'] : []), ...(root && namespace === undefined ? ['--unprivileged'] : [])];
+  const isRoot = process.getuid?.() === 0;
+  const unshareCommand = isRoot ? await findUnshare() : undefined;
+  const switches = [...(repair ? ['--repair'] : []), ...(isRoot && unshareCommand === undefined ? ['--unprivileged'] : [])];
   const main = switches.length === 0 ? ['main.py'] : [launcherFile(), ...switches, '--'];
-  const run = [python, ...main, '--port', String(node.port)];
-  const [command = python, ...args] = namespace === undefined ? run : [namespace, ...NOBODY, ...run];
+  const commandLine = [python, ...main, '--port', String(node.port)];
+  const [command = python, ...args] = unshareCommand === undefined ? commandLine : [unshareCommand, ...AS_NOBODY_ARGS, ...commandLine];
   return { command, args, env: environment(node), cwd: share(node.release) };
 }
 
 /**
- * The same in a container: the image brings Python alone, of the version that the environment was made with; packages and release are this
- * machine's, seen read-only. Logs lie below HOME there too, so the node is not told that it is root.
+ * Returns the command that starts a released node in a container. The image supplies only Python, in the version of the virtual environment;
+ * the packages are mounted read-only from the host. `--unprivileged` hides that the node is root, so that it logs below HOME.
  */
 export function containedLaunch(node: ContainedStart, { repair }: LaunchOptions): Omit<ContainedLaunch, 'readyTimeoutMs'> {
   const { environment: installed, packages, tokenizers, share, release } = places();

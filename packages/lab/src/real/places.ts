@@ -8,18 +8,18 @@ import { cacheFolder } from './cache-folder.js';
 /** tiktoken looks a tokenizer file up by the SHA-1 of the address it would download it from. */
 export const TOKENIZER_FILE = '9b5ad71b2ce5302211f9c61530b329a4922fc6a4';
 
-/** Where what is installed lies. Each is made under another name and renamed, so one that exists is complete. */
+/** The paths of the installed AISBF releases. Each folder is built under a temporary name and renamed, so one that exists is complete. */
 export interface Places {
   readonly cache: string;
-  /** A virtual environment per set of requirements. */
+  /** The Python virtual environment. Each set of requirements has its own. */
   readonly environment: string;
   readonly python: string;
   readonly tokenizers: string;
-  /** Where the environment keeps its packages; made for one version of Python. */
+  /** The environment's `site-packages`, which is specific to one Python version. */
   readonly packages: string;
-  /** One folder per release, apart from what it needs. */
+  /** Returns the folder of a release, which does not contain its dependencies. */
   release(version: string): string;
-  /** The working directory of a node: the package's own copy of main.py, templates and so on. */
+  /** Returns a node's working directory: the package's copy of main.py and its templates. */
   share(version: string): string;
 }
 
@@ -32,6 +32,7 @@ function packagesOf(environment: string): string {
   return join(lib, version ?? 'python3', 'site-packages');
 }
 
+/** Returns the install paths inside the cache folder, whether or not they exist. */
 export function places(): Places {
   const cache = join(cacheFolder(), 'real');
   const hash = createHash('sha256').update(readFileSync(requirementsFile())).digest('hex').slice(0, 12);
@@ -48,10 +49,10 @@ export function places(): Places {
   };
 }
 
-/** True, or what has to be done so that nodes of this release can be started. */
+/** Returns true if the release is installed, or otherwise a message that says how to install it. */
 export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
-  const more = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
-  return `released AISBF ${version} is not installed. Please run ${byScript('npm run setup -- --real', 'aisbf-check lab --install')}${more}`;
+  const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
+  return `released AISBF ${version} is not installed. Please run ${byScript('npm run setup -- --real', 'aisbf-check lab --install')}${releaseOption}`;
 }

@@ -18,26 +18,26 @@ import { places } from './places.js';
 
 export interface TablesOptions {
   readonly spec: LabSpec;
-  /** A running server; a schema is made on it for the moment. */
+  /** A running server, on which a temporary schema is created. */
   readonly server: Mariadb;
   readonly warden: Warden;
   readonly start: (node: NodeStart) => Promise<Child>;
 }
 
 const SCHEMA = 'aisbf_first_start';
-/** Raised when what is kept, or how, changes. */
-const FORMAT = 1;
-/** Released nodes have 54 since 0.99.82 at least; far fewer means that the node gave up half way. */
-const MIN = 50;
+/** Increase it when the content or format of the cached SQL changes. */
+const CACHE_FORMAT_VERSION = 1;
+/** Releases since at least 0.99.82 have 54 tables. Far fewer means that the node failed partway. */
+const MIN_TABLES = 50;
 
-/** No cache of its own and no provider: the node is to make tables and no more. */
-function bare(setup: NodeSetup): NodeSetup {
+/** Turns off the node's use of Redis, because this node only has to create tables. */
+function withoutRedis(setup: NodeSetup): NodeSetup {
   const { cache, response_cache: responses } = setup.aisbf;
   return { ...setup, aisbf: { ...setup.aisbf, cache: { ...cache, type: 'sqlite' }, response_cache: { ...responses, backend: 'memory' } } };
 }
 
-/** A release's first node, alone on an empty schema, makes its tables: several at once would race for the encryption key. */
-async function firstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
+/** Lets one node create its tables in an empty schema, and dumps them. Several nodes at once would race for the encryption key. */
+async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${quoted(SCHEMA)}@'%'`;
   await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${quoted(password)};
@@ -54,7 +54,7 @@ async function firstStart({ spec, server, warden, start }: TablesOptions): Promi
     dashboardPassword: password,
   });
   const database = { ...setup.aisbf.database, mysql_user: SCHEMA, mysql_database: SCHEMA };
-  await writeHome(home, bare({ ...setup, aisbf: { ...setup.aisbf, database } }), password);
+  await writeHome(home, withoutRedis({ ...setup, aisbf: { ...setup.aisbf, database } }), password);
   const node = await start({
     id: 'first-start',
     home,
@@ -62,14 +62,14 @@ async function firstStart({ spec, server, warden, start }: TablesOptions): Promi
     contract: spec.contract,
     release: spec.release,
     quirks: [],
-    // Nobody listens there: this node talks to nobody.
+    // This port is closed, so the node reaches no provider.
     proxy: 'http://127.0.0.1:9',
     warden,
   });
   await node.stop();
   hold.release();
   const { sql, count } = await dumpSchema(server, SCHEMA);
-  if (count < MIN) {
+  if (count < MIN_TABLES) {
     throw new Error(
       `Failed to make the tables of AISBF ${spec.release}: its first node made ${count}. Please read its log:\n${node.logTail()}`,
     );
@@ -79,20 +79,20 @@ async function firstStart({ spec, server, warden, start }: TablesOptions): Promi
 }
 
 /**
- * The tables that a released node makes when it first starts on an empty schema, with the rows it puts in; kept for the labs to come, per
- * release and server version.
- * @throws if the node does not start, or makes no tables
+ * Returns SQL for the tables and rows that a released node creates on its first start. The result is cached for each release and
+ * database server version.
+ * @throws if the node does not start or creates too few tables
  */
 export async function realTables(options: TablesOptions): Promise<string> {
   const [row] = await options.server.root('SELECT VERSION() AS version');
   const server = String(row?.['version']).replaceAll(/[^\w.-]/g, '_');
   const { cache } = places();
-  const kept = join(cache, `tables-${FORMAT}-${options.spec.release}-${server}.sql`);
-  if (existsSync(kept)) return readFile(kept, 'utf8');
-  const sql = await firstStart(options);
+  const cacheFile = join(cache, `tables-${CACHE_FORMAT_VERSION}-${options.spec.release}-${server}.sql`);
+  if (existsSync(cacheFile)) return readFile(cacheFile, 'utf8');
+  const sql = await dumpFirstStart(options);
   await mkdir(cache, { recursive: true });
-  const draft = `${kept}.${process.pid}`;
+  const draft = `${cacheFile}.${process.pid}`;
   await writeFile(draft, sql, { mode: 0o600 });
-  await rename(draft, kept);
+  await rename(draft, cacheFile);
   return sql;
 }

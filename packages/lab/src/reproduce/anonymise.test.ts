@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { anonymise } from './anonymise.js';
 import { recordedShape } from './recorded-shape.js';
 
-test('a lab of a record under other names: no id of the cluster is left, and the record is compared with it by the new ones', async () => {
+test('replaces every id of the cluster, in both the lab and the record that it is compared with', async () => {
   const records = join(import.meta.dirname, '../../../../fixtures/records');
   const seen = assess(await readNamedRecord('0.99.87-n3-on-another-database.ndjson', records), allChecks, { now: new Date() });
   const { shape, recorded } = anonymise(seen, recordedShape(seen.view));

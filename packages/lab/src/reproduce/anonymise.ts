@@ -4,27 +4,29 @@ import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { RecordedShape } from './recorded-shape.js';
 
-/** Keys of a lab's plan whose values are one of a few words, or made up by the lab. */
-const FIXED = new Set(['kind', 'type', 'role', 'scope', 'contract', 'release', 'environment', 'schema', 'account']);
+/** The keys of a lab spec whose values are never renamed, because they are enum values or come from the lab itself. */
+const UNCHANGED_KEYS = new Set(['kind', 'type', 'role', 'scope', 'contract', 'release', 'environment', 'schema', 'account']);
 
 const numbered = (word: string, names: readonly string[]): readonly (readonly [string, string])[] =>
-  names.map((name, at) => [name, `${word}-${at + 1}`] as const);
+  names.map((name, index) => [name, `${word}-${index + 1}`] as const);
 
-/** Parts of a prefix that every AISBF has. */
-const USUAL = ['aisbf', 'response', 'cache'];
+/** The parts of a Redis key prefix that every AISBF cluster has. */
+const COMMON_PREFIX_PARTS = ['aisbf', 'response', 'cache'];
 
-/** A name for every id of a cluster that says nothing of whose it is. */
+/** Maps every name in a cluster to a neutral one, such as `node-1`. */
 function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   const { production, staging } = spec.environments;
-  const parts = [production, staging].flatMap(({ cachePrefix, responsePrefix }) => `${cachePrefix}:${responsePrefix}`.split(/[^\w-]+/));
-  const own = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own.id]));
+  const prefixParts = [production, staging].flatMap(({ cachePrefix, responsePrefix }) =>
+    `${cachePrefix}:${responsePrefix}`.split(/[^\w-]+/),
+  );
+  const userProviderIds = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own.id]));
   return new Map([
     ...numbered(
       'prefix',
-      [...new Set(parts)].filter((part) => part !== '' && !USUAL.includes(part)),
+      [...new Set(prefixParts)].filter((part) => part !== '' && !COMMON_PREFIX_PARTS.includes(part)),
     ),
     ...numbered('user', [...new Set(spec.identities.flatMap(({ id, username }) => [id, username ?? id]))]),
-    ...numbered('own-provider', [...new Set(own)]),
+    ...numbered('own-provider', [...new Set(userProviderIds)]),
     ...numbered(
       'provider',
       spec.providers.map(({ id }) => id),
@@ -51,15 +53,15 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Replaces whole names in a text: `ops` is none in `ops-2`. */
-function renamer(pseudonyms: ReadonlyMap<string, string>): (text: string) => string {
+/** Creates a function that replaces whole names in a text. `ops` does not match inside `ops-2`. */
+function createRenamer(pseudonyms: ReadonlyMap<string, string>): (text: string) => string {
   const longestFirst = [...pseudonyms.keys()].toSorted((a, b) => b.length - a.length).map((name) => name.replace(/[^\w]/g, '\\$&'));
-  const name = new RegExp(`(?<![\\w-])(?:${longestFirst.join('|')})(?![\\w-])`, 'g');
-  return (text) => text.replace(name, (found) => pseudonyms.get(found) ?? found);
+  const namePattern = new RegExp(`(?<![\\w-])(?:${longestFirst.join('|')})(?![\\w-])`, 'g');
+  return (text) => text.replace(namePattern, (found) => pseudonyms.get(found) ?? found);
 }
 
-/** A test case under other names; those of checks stay. */
-const renamed = ({ node, identity, route, part, ...fixed }: TestCase, rename: (text: string) => string): TestCase => ({
+/** Renames the components of a test case. The check's id stays. */
+const renameCase = ({ node, identity, route, part, ...fixed }: TestCase, rename: (text: string) => string): TestCase => ({
   ...fixed,
   ...(node === undefined ? {} : { node: rename(node) }),
   ...(identity === undefined ? {} : { identity: rename(identity) }),
@@ -67,16 +69,16 @@ const renamed = ({ node, identity, route, part, ...fixed }: TestCase, rename: (t
   ...(part === undefined ? {} : { part: rename(part) }),
 });
 
-/** What is looked for and the lab it is looked for in, both with other names than the recorded cluster. */
+/** Replaces the recorded cluster's names with pseudonyms, in both the assessed run and the lab that should reproduce it. */
 export function anonymise(recorded: Assessment, shape: RecordedShape): { readonly recorded: Assessment; readonly shape: RecordedShape } {
-  const rename = renamer(pseudonymsOf(shape.spec));
-  const spec = mapTexts(shape.spec, (text, key) => (FIXED.has(key) ? text : rename(text)));
+  const rename = createRenamer(pseudonymsOf(shape.spec));
+  const spec = mapTexts(shape.spec, (text, key) => (UNCHANGED_KEYS.has(key) ? text : rename(text)));
   const { view, document } = recorded;
   return {
     shape: { ...shape, spec: labSpecSchema.parse(spec), madeUp: shape.madeUp.map(rename) },
     recorded: {
       ...recorded,
-      view: { ...view, cells: view.cells.map((judged) => ({ ...judged, id: caseId(renamed(judged.cell, rename)) })) },
+      view: { ...view, cells: view.cells.map((judged) => ({ ...judged, id: caseId(renameCase(judged.cell, rename)) })) },
       document: {
         ...document,
         findings: document.findings.map((finding) => ({

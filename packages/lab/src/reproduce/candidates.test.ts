@@ -5,7 +5,7 @@ import { labSpec } from '../spec/lab-spec.js';
 import { narrow } from '../spec/narrow.js';
 import { candidatesFor } from './candidates.js';
 
-test('clusters of any identities and routes have candidates, and none that they lack the parts for', () => {
+test('finds candidates for any identities and routes, but none that need a missing component', () => {
   const finding = aFinding({ id: 'database-unreachable', layer: 'database', culprits: [{ factor: 'store', level: 'mysql' }] });
   const wanted = { findings: [finding], suspects: [finding.culprits], failures: [] };
   const all = labSpec({ nodes: 2 });
@@ -19,7 +19,7 @@ test('clusters of any identities and routes have candidates, and none that they 
   }
 });
 
-test('a finding that no fault is known to lead to: first the faults at its place that are expected to lead to one like it', () => {
+test('ranks faults with the same suspects and a similar expected finding first if no fault is known for a finding', () => {
   const finding = aFinding({
     id: 'never-seen-before',
     symptom: 'change-not-visible',

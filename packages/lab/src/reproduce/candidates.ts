@@ -5,59 +5,64 @@ import type { EngineName, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import { faultTraces } from './fault-traces.js';
 
-/** What a fault is to explain. */
+/** The symptoms of a recorded run, which a fault should explain. */
 export interface Wanted {
-  /** Left out: their names are not used, only what failed and where. */
+  /** If omitted, faults are matched only by what failed and where. */
   readonly findings?: readonly Finding[];
   readonly suspects: readonly (readonly Suspect[])[];
-  /** `CHECK CODE` of every failing test case. */
+  /** Each failing test case, as `CHECK CODE`. */
   readonly failures: readonly string[];
 }
 
+/** A fault and target that might reproduce the recorded run. */
 export interface Candidate {
   readonly fault: Fault;
-  /** Empty where the fault has none. */
+  /** It is empty if the fault takes no target. */
   readonly target: string;
-  /** Whether it leads to such a finding, or such failures, at that very place. */
+  /** Whether the fault has the recorded suspects, and also a recorded finding or similar failures. */
   readonly isLikely: boolean;
 }
 
-/** How much two sets have in common, from 0 to 1: the index of Jaccard (1901). */
-function overlap(one: readonly string[], other: readonly string[]): number {
-  const all = new Set([...one, ...other]);
-  const common = [...new Set(one)].filter((item) => other.includes(item));
+/** Returns the Jaccard index (1901) of 2 sets: from 0 for disjoint sets to 1 for equal ones. */
+function jaccardIndex(left: readonly string[], right: readonly string[]): number {
+  const all = new Set([...left, ...right]);
+  const common = [...new Set(left)].filter((item) => right.includes(item));
   return all.size === 0 ? 0 : common.length / all.size;
 }
 
-/** The finding that a fault leads to says most, then where it is, then what fails. */
+/** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
 function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: Wanted): number {
   const trace = faultTraces[fault.id] ?? { findings: [], failures: [] };
-  const isFound = findings.some((finding) => trace.findings.includes(finding.id));
-  const place = suspectsName(fault.expect(spec, target).culprits);
+  const matchesFinding = findings.some((finding) => trace.findings.includes(finding.id));
+  const expectedSuspects = suspectsName(fault.expect(spec, target).culprits);
   return (
-    (isFound ? WEIGHTS.finding : 0) +
-    (suspects.some((own) => suspectsName(own) === place) ? WEIGHTS.suspects : 0) +
-    WEIGHTS.failures * overlap(trace.failures, failures)
+    (matchesFinding ? WEIGHTS.finding : 0) +
+    (suspects.some((recorded) => suspectsName(recorded) === expectedSuspects) ? WEIGHTS.suspects : 0) +
+    WEIGHTS.failures * jaccardIndex(trace.failures, failures)
   );
 }
 
-/** How alike a finding is to what the fault is expected to lead to, from 0 to 1: for faults of which no trace is known. */
-function kinship(fault: Fault, target: string, spec: LabSpec, { findings = [] }: Wanted): number {
+/** Rates from 0 to 1 how well a fault's expected symptom, layer and fix match a finding. It ranks faults that have no recorded trace. */
+function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: Wanted): number {
   const expected = fault.expect(spec, target);
-  const alike = findings.map(({ symptom, layer, fix }) => [symptom === expected.symptom, layer === expected.layer, fix === expected.fix]);
-  return Math.max(0, ...alike.map((same) => same.filter(Boolean).length / same.length));
+  const comparisons = findings.map(({ symptom, layer, fix }) => [
+    symptom === expected.symptom,
+    layer === expected.layer,
+    fix === expected.fix,
+  ]);
+  return Math.max(0, ...comparisons.map((same) => same.filter(Boolean).length / same.length));
 }
 
-/** Less in common than the place, or than the finding, is not worth a lab. */
+/** A fault with less weight is not worth a trial in a lab. */
 const MIN_WEIGHT = 1;
-/** The place, and a finding or half of the failures. */
+/** A likely fault matches the suspects, and either a finding or half of the failures. */
 const LIKELY_WEIGHT = WEIGHTS.suspects + WEIGHTS.failures / 2;
 
-/** Every fault that a lab can have at any of its targets, the likeliest first. */
+/** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
 export function candidatesFor(
-  wanted: Wanted,
+  symptoms: Wanted,
   spec: LabSpec,
   { engine, nodeKind }: { readonly engine: EngineName; readonly nodeKind: NodeKindName },
 ): readonly Candidate[] {
@@ -68,11 +73,12 @@ export function candidatesFor(
       const targets = fault.targets(spec);
       if (targets.length === 0 && fault.at !== 'none') return [];
       return (targets.length === 0 ? [''] : targets).map((target) => {
-        const weight = weightOf(fault, target, spec, wanted);
-        return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, kin: kinship(fault, target, spec, wanted) };
+        const weight = weightOf(fault, target, spec, symptoms);
+        const similarity = expectationSimilarity(fault, target, spec, symptoms);
+        return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, similarity };
       });
     })
     .filter(({ weight }) => weight >= MIN_WEIGHT)
-    .toSorted((a, b) => b.weight + b.kin - a.weight - a.kin)
+    .toSorted((a, b) => b.weight + b.similarity - a.weight - a.similarity)
     .map(({ candidate }) => candidate);
 }

@@ -8,7 +8,7 @@ test.each([
   ['one', [11]],
   ['two that are far apart', [2, 13]],
   ['three', [0, 7, 8]],
-])('finds what is needed: %s', async (_, needed) => {
+])('finds the minimal subset: %s', async (_, needed) => {
   const tried: number[] = [];
   const found = await fewest(items, async (some) => {
     tried.push(some.length);

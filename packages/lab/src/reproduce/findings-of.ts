@@ -3,13 +3,13 @@ import type { Lab } from '../lab.js';
 import { checkLab } from '../score/diagnose-lab.js';
 
 /**
- * Diagnoses a lab and gives the findings.
+ * Diagnoses a lab and returns the findings.
  *
- * @param checks ids of the only checks to run; left out: all
- * @param observeMs how long nodes are observed at least; left out: as the cluster file says
+ * @param checks the ids of the checks to run; by default all run
+ * @param observeMs the minimum time for which nodes are observed; the default comes from the cluster file
  */
 export async function findingsOf(lab: Lab, checks?: readonly string[], observeMs?: number): Promise<readonly Finding[]> {
-  const some = checks === undefined ? {} : { checks: allChecks.filter(({ id }) => checks.includes(id)) };
-  const { document } = await checkLab(lab, { ...some, observeMs });
+  const selection = checks === undefined ? {} : { checks: allChecks.filter(({ id }) => checks.includes(id)) };
+  const { document } = await checkLab(lab, { ...selection, observeMs });
   return document.findings;
 }

@@ -1,4 +1,4 @@
-/** For the tests that `aisbf-check reproduce` writes. */
+/** The entry point for the tests that `aisbf-check reproduce` generates. */
 
 import { findingsOf as findingsOfLab } from './findings-of.js';
 

@@ -8,29 +8,29 @@ import type { LabOptions } from '../lab-options.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import { recordedShape } from './recorded-shape.js';
 
-/** Name of the file that `reproduce` writes. */
+/** The name of the file in which `aisbf-check reproduce` stores a lab and its faults. */
 export const LAB_FILE = 'lab.json';
 
 const labFileSchema = z.strictObject({
   version: z.literal(1),
-  /** `ID[:TARGET]` each. */
+  /** Each fault has the form `ID[:TARGET]`. */
   faults: z.array(z.string()),
   upstreamHeader: z.boolean(),
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
   spec: labSpecSchema,
 });
 
-/** A lab as a file holds it. */
+/** The content of a `lab.json`. */
 export type LabFile = z.infer<typeof labFileSchema>;
 
-/** What {@link startLab} has to be given for it. */
+/** Converts a `lab.json` to the options of `startLab`. */
 export const optionsOf = ({ spec, undeclared, upstreamHeader, faults }: LabFile): LabOptions => ({
   shape: { spec, undeclared },
   upstreamHeader,
   faults,
 });
 
-async function fileAt(path: string): Promise<string> {
+async function resolveFile(path: string): Promise<string> {
   try {
     return (await stat(path)).isDirectory() ? join(path, LAB_FILE) : path;
   } catch (cause) {
@@ -41,11 +41,11 @@ async function fileAt(path: string): Promise<string> {
 }
 
 /**
- * Reads what a lab is to be like: a `lab.json`, the folder with it, or a run record (then without a fault).
- * @throws {LabUsageError} where it is none of these
+ * Reads lab options from a `lab.json`, a folder that contains one, or a run record. A run record gives a lab without faults.
+ * @throws {LabUsageError} if the path is none of these
  */
 export async function labFrom(path: string): Promise<LabOptions> {
-  const file = await fileAt(path);
+  const file = await resolveFile(path);
   if (!file.endsWith('.json')) {
     const { view } = assess(await readNamedRecord(file, process.cwd()), allChecks, { now: new Date() });
     const { spec, undeclared, upstreamHeader } = recordedShape(view);

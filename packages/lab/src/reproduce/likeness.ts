@@ -7,29 +7,32 @@ export interface Difference {
   readonly code: string;
 }
 
-/** Every test case of a run that failed, or that nobody could tell of. */
+/** Returns the test cases of a run that failed or were inconclusive. */
 export const differencesOf = ({ cells }: RunView): readonly Difference[] =>
   cells.flatMap(({ id, verdict: { status, code } }) => (status === 'fail' || status === 'unknown' ? [{ id, status, code }] : []));
 
-/** How far a lab fails as a recorded cluster did. */
+/** How closely a lab's failures match those of a recorded cluster. */
 export interface Likeness {
-  /** So many of the recorded failures it has too, in the same test case and of the same kind, */
+  /** The number of recorded failures that the lab has too, in the same test case and with the same code. */
   readonly same: number;
+  /** The number of recorded failures. */
   readonly of: number;
-  /** and so many of its own, in test cases that passed in the record. */
+  /** The number of test cases that fail in the lab but passed in the record. */
   readonly more: number;
-  /** From 0 (nothing in common) to 1 (equal): the index of Jaccard (1901). */
+  /** The Jaccard index (1901): from 0 for nothing in common to 1 for equal failures. */
   readonly share: number;
 }
 
-/** Compares what a lab showed with a record. Test cases that were judged in one of the two only say nothing. */
+/** Compares a lab's run with a recorded one. A case that was inconclusive in the record counts only if the lab evaluated it. */
 export function likenessOf(recorded: RunView, lab: RunView): Likeness {
-  const judged = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
-  const passed = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
-  const wanted = differencesOf(recorded).filter(({ id, status }) => status === 'fail' || judged.has(id));
-  const own = new Map(differencesOf(lab).map((one) => [one.id, one]));
-  const same = wanted.filter(({ id, status, code }) => own.get(id)?.status === status && own.get(id)?.code === code).length;
-  const more = [...own.values()].filter(({ id, status }) => status === 'fail' && passed.has(id)).length;
-  const all = wanted.length + more;
-  return { same, of: wanted.length, more, share: all === 0 ? 1 : same / all };
+  const evaluatedInLab = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
+  const passedInRecord = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
+  const recordedFailures = differencesOf(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
+  const labFailures = new Map(differencesOf(lab).map((failure) => [failure.id, failure]));
+  const same = recordedFailures.filter(
+    ({ id, status, code }) => labFailures.get(id)?.status === status && labFailures.get(id)?.code === code,
+  ).length;
+  const more = [...labFailures.values()].filter(({ id, status }) => status === 'fail' && passedInRecord.has(id)).length;
+  const total = recordedFailures.length + more;
+  return { same, of: recordedFailures.length, more, share: total === 0 ? 1 : same / total };
 }

@@ -7,66 +7,60 @@ import { findingsOf } from './findings-of.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { SearchOptions } from './search.js';
 
-/** The least that still leads to a finding. */
+/** The smallest lab and set of checks that still lead to a finding. */
 export interface Minimised {
   readonly spec: LabSpec;
-  /** Ids. */
+  /** The ids of the checks. */
   readonly checks: readonly string[];
 }
 
 const idsOf = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
 
-const only = <T extends { readonly id: string }>(items: readonly T[], ids: readonly string[]): readonly T[] =>
+const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids: readonly string[]): readonly T[] =>
   items.filter(({ id }) => ids.includes(id));
 
 /**
- * Takes away checks, routes, identities and nodes as long as the same finding comes out. Each step starts a lab of its own; when the time is over
- * the least so far is the result.
+ * Shrinks a reproduction by removing checks, routes, identities and nodes while the same finding still appears. Each attempt starts a new
+ * lab. When the time limit is reached, the smallest result so far is returned.
  *
- * @param faults `ID[:TARGET]` each
- * @param known checks that are enough together
- * @param onStep told of each step that leaves less
+ * @param faults each in the form `ID[:TARGET]`
+ * @param sufficientChecks checks that are known to lead to the finding together
+ * @param onStep is called after each step that removed something
  */
 export async function minimise(
   { spec, undeclared, upstreamHeader }: RecordedShape,
   faults: readonly string[],
   finding: Finding,
-  known: readonly string[],
+  sufficientChecks: readonly string[],
   { engine, nodeKind, withinMs }: SearchOptions,
   onStep: (line: string) => void,
 ): Promise<Minimised> {
   const endsAt = performance.now() + withinMs;
-  const shows = async (smaller: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
+  const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
     if (performance.now() > endsAt || checks.length === 0) return false;
     try {
-      await using lab = await startLab({ shape: { spec: smaller(), undeclared }, upstreamHeader, engine, nodeKind, faults });
-      return (await findingsOf(lab, checks)).some((one) => fingerprintOf(one) === fingerprintOf(finding));
+      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, engine, nodeKind, faults });
+      return (await findingsOf(lab, checks)).some((found) => fingerprintOf(found) === fingerprintOf(finding));
     } catch {
-      // A fault that has no such target any more, or a lab without a route: too little is left.
+      // The lab is too small: the fault's target is gone, or no route is left.
       return false;
     }
   };
-  const told = <T extends { readonly length: number }>(what: string, all: number, left: T): T => {
-    if (left.length < all) onStep(`${left.length} of ${all} ${what}`);
-    return left;
+  const reduce = async (label: string, ids: readonly string[], isEnough: (subset: readonly string[]) => Promise<boolean>) => {
+    const needed = await fewest(ids, isEnough);
+    if (needed.length < ids.length) onStep(`${needed.length} of ${ids.length} ${label}`);
+    return needed;
   };
-  const checks = told('checks', known.length, await fewest(known, (some) => shows(() => spec, some)));
-  const routes = told(
-    'routes',
-    spec.routes.length,
-    await fewest(idsOf(spec.routes), (some) => shows(() => narrow(spec, { routes: some }), checks)),
-  );
+
+  const checks = await reduce('checks', sufficientChecks, (subset) => reproduces(() => spec, subset));
+  const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrow(spec, { routes: subset }), checks));
   const withRoutes = narrow(spec, { routes });
-  const identities = told(
-    'identities',
-    spec.identities.length,
-    await fewest(idsOf(spec.identities), (some) => shows(() => narrow(withRoutes, { identities: some }), checks)),
+  const identities = await reduce('identities', idsOf(spec.identities), (subset) =>
+    reproduces(() => narrow(withRoutes, { identities: subset }), checks),
   );
   const withIdentities = narrow(withRoutes, { identities });
-  const nodes = told(
-    'nodes',
-    spec.nodes.length,
-    await fewest(idsOf(spec.nodes), (some) => shows(() => ({ ...withIdentities, nodes: only(spec.nodes, some) }), checks)),
+  const nodes = await reduce('nodes', idsOf(spec.nodes), (subset) =>
+    reproduces(() => ({ ...withIdentities, nodes: filterByIds(spec.nodes, subset) }), checks),
   );
-  return { spec: { ...withIdentities, nodes: only(spec.nodes, nodes) }, checks };
+  return { spec: { ...withIdentities, nodes: filterByIds(spec.nodes, nodes) }, checks };
 }

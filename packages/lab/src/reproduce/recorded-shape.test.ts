@@ -79,7 +79,7 @@ const record: RunRecord = {
     }),
     listing('north', '/api/rotations', support),
     listing('south', '/api/rotations', support),
-    // What one node lacks may be what is wrong.
+    // The node that lists less may be the faulty one.
     listing('west', '/api/rotations', {}),
     listing('north', '/api/autoselect', {
       chat: { model_name: 'chat', description: '', fallback: 'support', available_models: [{ model_id: 'support', description: '' }] },
@@ -89,7 +89,7 @@ const record: RunRecord = {
 
 const { view } = assess(record, allChecks, { now: new Date() });
 
-test('a lab gets the shape of the recorded cluster, and says what it makes up', () => {
+test('derives a lab from the recorded cluster and lists what it had to invent', () => {
   const { spec, undeclared, upstreamHeader, madeUp } = recordedShape(view);
   expect(spec.nodes.map(({ id, name }) => [id, name])).toEqual([
     ['north', 'north'],
@@ -116,7 +116,7 @@ test('a lab gets the shape of the recorded cluster, and says what it makes up', 
   ]);
 });
 
-test('an autoselect has something to choose where no rotation is known', () => {
+test('invents a rotation for an autoselect if none is known', () => {
   const routes = cluster.routes.filter(({ id }) => id === 'chat' || id === 'direct');
   const unlisted: RunRecord = { ...record, started: { ...record.started, cluster: { ...cluster, routes } }, observations: [] };
   const { spec } = recordedShape(assess(unlisted, allChecks, { now: new Date() }).view);
@@ -124,13 +124,13 @@ test('an autoselect has something to choose where no rotation is known', () => {
   expect(spec.rotations.map(({ members }) => members.length)).toEqual([1]);
 });
 
-test('nothing of its addresses is in it, and a file can hold it', () => {
+test('contains no recorded address and can be stored in a file', () => {
   const { spec } = recordedShape(view);
   expect(JSON.stringify(spec)).not.toMatch(/10\.0\.0|shop\.example|MYSQL|TOKEN/);
   expect(labSpecSchema.parse(JSON.parse(JSON.stringify(spec)))).toEqual(spec);
 });
 
-test('a user with two tokens is one user', () => {
+test('treats a user with two tokens as one user', () => {
   const { spec } = recordedShape(view);
   const sql = serverSeed(spec, makeSecrets(spec), 'CREATE TABLE users (id INT)');
   expect(sql.match(/INSERT INTO users /g)).toHaveLength(1);

@@ -6,30 +6,30 @@ import { labSpec } from '../spec/lab-spec.js';
 import type { LabSpec, SpecAutoselect, SpecIdentity, SpecProvider, SpecRotation, SpecRoute } from '../spec/spec.js';
 import { type RecordedListings, recordedListings } from './recorded-listings.js';
 
-/** A cluster as a run record shows it. */
+/** A lab that imitates a user's cluster, derived from a run record or a cluster file. */
 export interface RecordedShape {
   readonly spec: LabSpec;
-  /** Parts that its cluster file does not declare, so that the lab's does not either. */
+  /** The components that the user's cluster file omits, so the lab's file omits them too. */
   readonly undeclared: readonly Undeclared[];
-  /** False: the balancer does not name the node that responded. */
+  /** Whether the balancer names the node that responded. */
   readonly upstreamHeader: boolean;
-  /** What the record does not show and the lab makes up, or leaves out: for a person. */
+  /** Notes for the user on what the lab had to invent or omit. */
   readonly madeUp: readonly string[];
 }
 
-const MODEL = 'chat-model';
+const DEFAULT_MODEL = 'chat-model';
 
 type Target = NonNullable<ReturnType<Contract['parseModel']>>;
 
-/** What each route names, by the contract's grammar. */
+/** Parses the model name of a route into the provider, rotation or autoselect that it calls. */
 type TargetOf = (route: Route) => Target;
 
-const targetsBy =
+const createTargetParser =
   (parseModel: Contract['parseModel']): TargetOf =>
   ({ model }) =>
-    parseModel(model) ?? { kind: 'provider', id: model, model: MODEL };
+    parseModel(model) ?? { kind: 'provider', id: model, model: DEFAULT_MODEL };
 
-/** The lab has two types, by which nodes speak to a provider. */
+/** Creates a provider for the lab, which has only 2 provider types. Every type other than `ollama` becomes `kilo`. */
 export function providerOf(id: string, type: string | undefined, model: string): SpecProvider {
   const host = `${id.toLowerCase().replaceAll(/[^\w.-]/g, '-')}.internal`;
   return type === undefined || type === 'ollama'
@@ -39,15 +39,17 @@ export function providerOf(id: string, type: string | undefined, model: string):
 
 function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotations }: RecordedListings): readonly SpecProvider[] {
   const models = new Map<string, string>();
-  const add = (id: string, model: string): void => void (models.has(id) ? undefined : models.set(id, model));
+  const add = (id: string, model: string): void => {
+    if (!models.has(id)) models.set(id, model);
+  };
   for (const target of routes.map(targetOf)) if (target.kind === 'provider') add(target.id, target.model);
   for (const { provider, model } of [...rotations.values()].flat()) add(provider, model);
-  for (const id of providers.keys()) add(id, MODEL);
-  if (models.size === 0) add('alpha', MODEL);
+  for (const id of providers.keys()) add(id, DEFAULT_MODEL);
+  if (models.size === 0) add('alpha', DEFAULT_MODEL);
   return [...models].map(([id, model]) => providerOf(id, providers.get(id)?.type, model));
 }
 
-/** Rotations that nodes listed, and those that a route names without a member known. */
+/** Returns the rotations that nodes listed, plus invented ones for routes that name a rotation whose members are unknown. */
 function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: RecordedListings, providers: readonly SpecProvider[]) {
   const listed = [...rotations].flatMap(([id, members]): readonly SpecRotation[] =>
     members.length === 0 ? [] : [{ id, members: members.map(({ provider, model, weight = 1 }) => ({ provider, model, weight })) }],
@@ -55,19 +57,19 @@ function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: Rec
   const targets = routes.map(targetOf);
   const named = targets.filter(({ kind }) => kind === 'rotation');
   const unknown = [...new Set(named.map(({ id }) => id))].filter((id) => !listed.some((one) => one.id === id));
-  const all = [...listed, ...unknown.map((id) => rotationOver(id, providers))];
+  const all = [...listed, ...unknown.map((id) => inventRotation(id, providers))];
   // An autoselect without anything to choose from would fail in a healthy lab.
   const lacksChoice = all.length === 0 && targets.some(({ kind }) => kind === 'autoselect');
-  return { listed, unknown, rotations: lacksChoice ? [rotationOver(ONLY_CHOICE, providers)] : all };
+  return { listed, unknown, rotations: lacksChoice ? [inventRotation(FALLBACK_ROTATION_ID, providers)] : all };
 }
 
-/** What an autoselect chooses where no rotation is known. */
-const ONLY_CHOICE = 'only-choice';
+/** The id of the rotation that is invented for autoselects if no rotation is known. */
+const FALLBACK_ROTATION_ID = 'only-choice';
 
-/** The first two providers, the first preferred. */
-const rotationOver = (id: string, providers: readonly SpecProvider[]): SpecRotation => ({
+/** Invents a rotation over the first 2 providers, which prefers the first. */
+const inventRotation = (id: string, providers: readonly SpecProvider[]): SpecRotation => ({
   id,
-  members: providers.slice(0, 2).map(({ id: provider, model }, at) => ({ provider, model, weight: at === 0 ? 10 : 5 })),
+  members: providers.slice(0, 2).map(({ id: provider, model }, index) => ({ provider, model, weight: index === 0 ? 10 : 5 })),
 });
 
 function autoselectsOf(
@@ -83,15 +85,15 @@ function autoselectsOf(
     (autoselects.get(id)?.rotations ?? []).filter((choice) => rotations.some((one) => one.id === choice));
   const ids = [...new Set([...autoselects.keys(), ...named.map(({ id }) => id)])];
   const unknown = ids.filter((id) => choicesOf(id).length === 0);
-  const usual = rotations.slice(0, 2).map(({ id }) => id);
-  const all = ids.map((id): SpecAutoselect => ({ id, selectionModel, choices: unknown.includes(id) ? usual : choicesOf(id) }));
+  const defaultChoices = rotations.slice(0, 2).map(({ id }) => id);
+  const all = ids.map((id): SpecAutoselect => ({ id, selectionModel, choices: unknown.includes(id) ? defaultChoices : choicesOf(id) }));
   return { unknown, autoselects: all };
 }
 
 function identityOf({ id, kind, username, role, scope, harness }: Identity, routes: readonly Route[], targetOf: TargetOf): SpecIdentity {
   if (kind === 'global') return { id, name: id, kind };
-  const own = routes.find((route) => route.identities.includes(id) && targetOf(route).kind === 'user-provider');
-  const target = own === undefined ? undefined : targetOf(own);
+  const userProviderRoute = routes.find((route) => route.identities.includes(id) && targetOf(route).kind === 'user-provider');
+  const target = userProviderRoute === undefined ? undefined : targetOf(userProviderRoute);
   return {
     id,
     name: id,
@@ -99,11 +101,11 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
     username: username ?? id,
     role: role ?? 'user',
     ...omitUndefined({ scope, harness }),
-    ...(target === undefined ? {} : { own: providerOf(target.id, undefined, MODEL) }),
+    ...(target === undefined ? {} : { own: providerOf(target.id, undefined, DEFAULT_MODEL) }),
   };
 }
 
-/** Earlier runs wrote canary rows of any user. The lab needs a dedicated test user to send the same probes. */
+/** Runs of earlier versions wrote canary rows for any user. The lab needs a dedicated test user to send the same probes. */
 function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Identity[] {
   const { identities, allow, mysql } = cluster;
   const wroteRows = legacyWrites === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
@@ -112,11 +114,11 @@ function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Ide
   return identities.map((identity) => (identity === user ? { ...identity, harness: true } : identity));
 }
 
-/** A user's rotations, and further providers of one, are rows that the lab does not write. */
-function canBeMade(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
+/** Whether the lab can serve a route. It seeds no rotations or autoselects of users, and only 1 provider per user. */
+function canServe(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
   if (kind === 'user-rotation' || kind === 'user-autoselect') return false;
   if (kind !== 'user-provider') return true;
-  return identities.filter((one) => route.identities.includes(one.id)).every(({ own }) => own?.id === id);
+  return identities.filter((identity) => route.identities.includes(identity.id)).every(({ own }) => own?.id === id);
 }
 
 const undeclaredIn = (cluster: Cluster): readonly Undeclared[] => [
@@ -136,10 +138,11 @@ function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster
   };
 }
 
-const listed = (what: string, ids: readonly string[], ending: string): readonly string[] =>
-  ids.length === 0 ? [] : [`${what} ${ids.join(', ')}${ending}`];
+/** Returns a note that lists the ids, or no note if there are none. */
+const noteOn = (label: string, items: readonly string[], suffix = ''): readonly string[] =>
+  items.length === 0 ? [] : [`${label} ${items.join(', ')}${suffix}`];
 
-/** Works out from a judged run what cluster it is of: no address and no secret of it is needed. */
+/** Derives a lab from a recorded run. It needs no address or secret of the recorded cluster. */
 export function recordedShape(view: RunView): RecordedShape {
   const { started, decided } = view.record;
   const detected = decided === undefined ? {} : { contract: view.ctx.contract.id, release: decided.release };
@@ -147,55 +150,49 @@ export function recordedShape(view: RunView): RecordedShape {
   return clusterShape(cluster, recordedListings(view), view.ctx.contract.parseModel);
 }
 
-/** The lab for a cluster whose nodes list these providers, rotations and autoselects. */
+/** Derives a lab from a cluster and from the providers, rotations and autoselects that its nodes list. */
 export function clusterShape(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
   const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
-  const said = cluster.release;
-  const release = said !== undefined && releaseLike(said, RELEASES) !== undefined ? said : DEFAULT_RELEASE;
+  const declaredRelease = cluster.release;
+  const release = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined ? declaredRelease : DEFAULT_RELEASE;
   const nodes = cluster.nodes.filter(({ drain }) => drain === undefined);
-  const usual = labSpec({ nodes: Math.max(1, nodes.length), contract, release });
-  const targetOf = targetsBy(parseModel);
+  const defaults = labSpec({ nodes: Math.max(1, nodes.length), contract, release });
+  const targetOf = createTargetParser(parseModel);
   const providers = providersOf(cluster, targetOf, listings);
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
-  const [selector = providerOf('alpha', undefined, MODEL)] = providers;
+  const [selector = providerOf('alpha', undefined, DEFAULT_MODEL)] = providers;
   const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
   const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
-  const [made, left] = [true, false].map((wanted) =>
-    cluster.routes.filter((route) => canBeMade(route, targetOf(route), identities) === wanted),
-  );
-  const routes = (made ?? []).map(({ id, model, identities: own }): SpecRoute => ({ id, name: id, model, identities: own }));
-  const maxResponseTtl = cluster.redis?.maxTtlSeconds ?? usual.maxResponseTtl;
+  const isSupported = (route: Route): boolean => canServe(route, targetOf(route), identities);
+  const routes = cluster.routes
+    .filter(isSupported)
+    .map(({ id, model, identities: callers }): SpecRoute => ({ id, name: id, model, identities: callers }));
+  const unsupportedRoutes = cluster.routes.filter((route) => !isSupported(route)).map(({ id }) => id);
+  const drainingNodes = cluster.nodes.filter(({ drain }) => drain !== undefined).map(({ id }) => id);
+  const maxResponseTtl = cluster.redis?.maxTtlSeconds ?? defaults.maxResponseTtl;
   return {
     spec: {
-      ...usual,
+      ...defaults,
       cluster: cluster.name,
-      nodes: nodes.flatMap(({ id }, at) => (usual.nodes[at] === undefined ? [] : [{ ...usual.nodes[at], id, name: id }])),
-      environments: environmentsOf(cluster, usual),
+      nodes: nodes.flatMap(({ id }, index) => (defaults.nodes[index] === undefined ? [] : [{ ...defaults.nodes[index], id, name: id }])),
+      environments: environmentsOf(cluster, defaults),
       providers,
       rotations: rotations.rotations,
       autoselects: autoselects.autoselects,
       identities,
       routes,
-      responseTtl: Math.min(usual.responseTtl, maxResponseTtl),
+      responseTtl: Math.min(defaults.responseTtl, maxResponseTtl),
       maxResponseTtl,
     },
     undeclared: undeclaredIn(cluster),
     upstreamHeader: cluster.entry === undefined || cluster.entry.upstreamHeader !== undefined,
     madeUp: [
       ...(listings.providers.size === 0 ? ['the types of the providers'] : []),
-      ...listed('the members of the rotations', rotations.unknown, ''),
-      ...listed('the choices of the autoselects', autoselects.unknown, ''),
-      ...(said === release ? [] : [`release ${release} in place of ${said ?? 'an unknown one'}`]),
-      ...listed(
-        'without the draining nodes',
-        cluster.nodes.filter(({ drain }) => drain !== undefined).map(({ id }) => id),
-        '',
-      ),
-      ...listed(
-        'without the routes',
-        (left ?? []).map(({ id }) => id),
-        ' (rows of users that a lab does not write)',
-      ),
+      ...noteOn('the members of the rotations', rotations.unknown),
+      ...noteOn('the choices of the autoselects', autoselects.unknown),
+      ...(declaredRelease === release ? [] : [`release ${release} in place of ${declaredRelease ?? 'an unknown one'}`]),
+      ...noteOn('without the draining nodes', drainingNodes),
+      ...noteOn('without the routes', unsupportedRoutes, ' (rows of users that a lab does not write)'),
     ],
   };
 }

@@ -13,34 +13,35 @@ import type { RecordedShape } from './recorded-shape.js';
 export interface SearchOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
-  /** No further fault is tried after so many milliseconds. */
+  /** The time limit. No new trial starts after it. */
   readonly withinMs: number;
-  /** False: faults are looked for by what fails and where alone, not by the findings' names. Default true. */
+  /** If false, faults are matched only by what fails and where, not by the ids of the findings. The default is true. */
   readonly byFinding?: boolean;
 }
 
-/** Faults that were injected together, and what came of them. */
+/** One attempt to reproduce the record: the faults that were injected together, and the result. */
 export interface Trial {
-  /** `ID[:TARGET]` each. */
+  /** Each fault has the form `ID[:TARGET]`. */
   readonly faults: readonly string[];
   readonly likeness: Likeness;
   /** Whether the lab leads to the findings of the record, with the same suspects, and to no other. */
   readonly findsTheSame: boolean;
+  /** The titles of the lab's findings. */
   readonly found: readonly string[];
-  /** Ids of the only checks that are needed to find it, where these were tried. */
+  /** The ids of the checks that suffice for the finding, if that was verified. */
   readonly checks?: readonly string[];
-  /** Why it could not be tried; undefined where it was. */
+  /** The error, if the trial could not be completed. */
   readonly failed?: string;
 }
 
 export interface Search {
-  /** Undefined where no fault fails as the record does. */
+  /** It is undefined if no fault resembles the record. */
   readonly best: Trial | undefined;
-  /** In the order in which they were tried. */
+  /** All trials, in the order in which they ran. */
   readonly trials: readonly Trial[];
 }
 
-/** Warnings come and go with the machine: they count where there is nothing else. */
+/** Returns the errors among the findings. Warnings depend on the machine, so they count only if there is nothing else. */
 function mainFindings({ findings }: Document): readonly Finding[] {
   const errors = findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
   return errors.length > 0 ? errors : findings;
@@ -48,17 +49,17 @@ function mainFindings({ findings }: Document): readonly Finding[] {
 
 const signatureOf = (document: Document): string => mainFindings(document).map(fingerprintOf).toSorted().join('\n');
 
-function wantedOf({ view, document }: Assessment, byFinding: boolean): Wanted {
+function symptomsOf({ view, document }: Assessment, byFinding: boolean): Wanted {
   const findings = mainFindings(document);
   return {
     ...(byFinding ? { findings } : {}),
-    // What the record alone could not tell apart is tried in each place.
+    // Alternative suspects that the record could not rule out are tried too.
     suspects: findings.flatMap(({ culprits, rivals }) => [culprits, ...rivals]),
     failures: differencesOf(view).map(({ id, code }) => `${id.split('/')[0]} ${code}`),
   };
 }
 
-/** The fewest checks that show the first finding, if they lead to it in this lab. */
+/** Returns the fewest checks that support the first finding, after verifying that they lead to it in this lab. */
 async function neededChecks(
   lab: Lab,
   { view, document }: Pick<Assessment, 'view' | 'document'>,
@@ -67,21 +68,21 @@ async function neededChecks(
   const [finding] = document.findings;
   const checks = finding && checksThatShow(view, finding);
   if (finding === undefined || checks === undefined) return undefined;
-  const again = await findingsOf(lab, checks, observeMs);
-  return again.some((one) => fingerprintOf(one) === fingerprintOf(finding)) ? checks : undefined;
+  const repeatedFindings = await findingsOf(lab, checks, observeMs);
+  return repeatedFindings.some((repeated) => fingerprintOf(repeated) === fingerprintOf(finding)) ? checks : undefined;
 }
 
-/** Whether a node may have come and gone: only that takes longer to see than the checks take. */
+/** Whether a node may fail intermittently. Only that needs a longer observation than the checks take anyway. */
 const needsObservation = ({ view }: Assessment): boolean => differencesOf(view).some(({ id }) => id.startsWith('node-health/'));
 
 const faultName = ({ fault, target }: Candidate): string => (target === '' ? fault.id : `${fault.id}:${target}`);
 
-/** Injects faults one after the other, looks, and reverts them. */
-async function tryOn(lab: Lab, candidates: readonly Candidate[], recorded: Assessment): Promise<Trial> {
+/** Injects the faults in order, diagnoses the lab, and reverts them. */
+async function runTrial(lab: Lab, candidates: readonly Candidate[], recorded: Assessment): Promise<Trial> {
   const faults = candidates.map(faultName);
   const injected = candidates.map(({ fault, target }) => fault.on(lab, target));
-  const nothing = { same: 0, of: differencesOf(recorded.view).length, more: 0, share: 0 };
-  let trial: Trial = { faults, likeness: nothing, findsTheSame: false, found: [] };
+  const noMatch = { same: 0, of: differencesOf(recorded.view).length, more: 0, share: 0 };
+  let trial: Trial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
   try {
     for (const fault of injected) await fault.inject();
     const observeMs = needsObservation(recorded) ? undefined : 0;
@@ -99,27 +100,28 @@ async function tryOn(lab: Lab, candidates: readonly Candidate[], recorded: Asses
     trial = { ...trial, failed: error instanceof Error ? error.message : String(error) };
   }
   for (const fault of injected.toReversed()) {
-    // Whoever cannot be reverted leaves a lab that is not sound, and the next one is a new lab.
+    // If a revert fails and leaves the lab unhealthy, the lab is replaced before the next trial.
     await fault.revert().catch(() => undefined);
   }
   return trial;
 }
 
-/** The one that is most like the record: the same findings before the same failures. Of equals the first, which was the likeliest. */
-const mostAlike = (trials: readonly Trial[]): Trial | undefined =>
+/** Returns the trial that best matches the record: first by findings, then by failures. A tie goes to the earlier, likelier trial. */
+const bestMatch = (trials: readonly Trial[]): Trial | undefined =>
   trials
     .filter(({ findsTheSame, likeness }) => findsTheSame || likeness.share > 0)
     .toSorted((a, b) => Number(b.findsTheSame) - Number(a.findsTheSame) || b.likeness.share - a.likeness.share)[0];
 
-/** From this share on, a lab with the same findings needs no comparison with another fault. */
-const ALIKE = 0.8;
+/** A trial with the same findings and at least this similarity ends the search. */
+const MIN_CONCLUSIVE_SIMILARITY = 0.8;
 
-const isFound = ({ findsTheSame, likeness }: Trial): boolean => findsTheSame && likeness.share >= ALIKE;
+const isConclusive = ({ findsTheSame, likeness }: Trial): boolean => findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
 
 /**
- * Looks for the faults that make a lab fail as a recorded cluster did: the likeliest first, then a second one beside the best for what that leaves open.
+ * Searches for the faults that make a lab fail as a recorded cluster did. It tries single faults, the most likely first. If the record has
+ * several findings, it then keeps the best fault and tries adding another.
  *
- * @param onTrial told of each trial when it ends
+ * @param onTrial is called after each trial
  */
 export async function searchFaults(
   recorded: Assessment,
@@ -128,34 +130,34 @@ export async function searchFaults(
   onTrial: (trial: Trial) => void,
 ): Promise<Search> {
   const { engine, nodeKind, withinMs, byFinding = true } = options;
-  const candidates = candidatesFor(wantedOf(recorded, byFinding), spec, { engine, nodeKind });
+  const candidates = candidatesFor(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
   const labOptions: LabOptions = { shape: { spec, undeclared }, upstreamHeader, engine, nodeKind };
-  await using standing = new StandingLab(labOptions);
+  await using reusableLab = new StandingLab(labOptions);
   const endsAt = performance.now() + withinMs;
   const trials: Trial[] = [];
-  const mostFaults = Math.max(1, mainFindings(recorded.document).length);
+  const maxFaults = Math.max(1, mainFindings(recorded.document).length);
   let kept: readonly Candidate[] = [];
   let best: Trial | undefined;
-  while (kept.length < mostFaults) {
-    const round: { readonly trial: Trial; readonly with: readonly Candidate[] }[] = [];
+  while (kept.length < maxFaults) {
+    const round: { readonly trial: Trial; readonly combination: readonly Candidate[] }[] = [];
     for (const candidate of candidates) {
       if (kept.includes(candidate)) continue;
-      // Once the findings are the same, only what could be mistaken for it is worth a comparison.
+      // Once a trial has the same findings, only the likely candidates are still worth comparing.
       const isDecided = round.some(({ trial }) => trial.findsTheSame) && !candidate.isLikely;
       if (isDecided || performance.now() > endsAt) break;
-      const together = [...kept, candidate];
-      const trial = await tryOn(await standing.get(), together, recorded);
+      const combination = [...kept, candidate];
+      const trial = await runTrial(await reusableLab.get(), combination, recorded);
       onTrial(trial);
       trials.push(trial);
-      round.push({ trial, with: together });
-      if (isFound(trial)) return { best: trial, trials };
+      round.push({ trial, combination: combination });
+      if (isConclusive(trial)) return { best: trial, trials };
     }
-    const next = mostAlike(round.map(({ trial }) => trial));
+    const next = bestMatch(round.map(({ trial }) => trial));
     const isBetter = next !== undefined && (next.findsTheSame || next.likeness.share > (best?.likeness.share ?? 0));
     if (!isBetter) break;
     best = next;
     if (best.findsTheSame) break;
-    kept = round.find(({ trial }) => trial === next)?.with ?? kept;
+    kept = round.find(({ trial }) => trial === next)?.combination ?? kept;
   }
   return { best, trials };
 }

@@ -10,8 +10,8 @@ import type { Trial } from './search.js';
 
 const literal = (value: unknown): string => JSON.stringify(value);
 
-/** A test in a project of its own, with the packages and Vitest installed. */
-function testOf(finding: Finding, { faults }: Trial, checks: readonly string[] = []): string {
+/** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
+function renderTest(finding: Finding, { faults }: Trial, checks: readonly string[] = []): string {
   const { id, title, suspects } = withSuspects(finding);
   // A record may also name the user's own checks, which the lab does not have.
   const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
@@ -29,17 +29,17 @@ test(${literal(title)}, async ({ lab }) => {
 `;
 }
 
-/** The folder that has aisbf-check installed: in a workspace it is above this one. */
+/** Returns the folder in which aisbf-check is installed. In a workspace it is above the working directory. */
 function projectFolder(cwd: string): string {
   const installed = findUpSync(join('node_modules', 'aisbf-check'), { cwd, type: 'directory' });
   return installed === undefined ? cwd : resolve(installed, '../..');
 }
 
-/** Everything in one container, so that neither a network of the host nor a database on it is needed. */
-function composeOf(folder: string, project: string): string {
+/** Generates a Compose file that runs the whole lab in one container, so that the host needs no database and no access to its network. */
+function renderCompose(folder: string, project: string): string {
   return `# The same lab in one container, for a machine without MariaDB and Redis. A rootless engine or Docker Desktop will do.
 #
-#   docker compose up -d && docker compose logs -f        # it stands when the log names its cluster file
+#   docker compose up -d && docker compose logs -f        # it is ready when the log names its cluster file
 #   docker compose exec lab sh -c '. /tmp/aisbf-lab-*/lab.env && node_modules/.bin/aisbf-check diagnose'
 #   docker compose down
 services:
@@ -58,7 +58,7 @@ services:
 `;
 }
 
-function readmeOf({ title, firstCheck }: Finding, { faults, likeness }: Trial, { madeUp }: RecordedShape): string {
+function renderReadme({ title, firstCheck }: Finding, { faults, likeness }: Trial, { madeUp }: RecordedShape): string {
   return `# ${title}
 
 A lab that fails as a recorded cluster did: \`${faults.join('` with `')}\`. It has ${likeness.same} of ${likeness.of} failures of the record.
@@ -75,9 +75,10 @@ ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.jo
 }
 
 /**
- * Writes the test, what the lab is like, and how to start it. Addresses and secrets of the recorded cluster are in none of them.
+ * Writes the output folder of `aisbf-check reproduce`: a test, `lab.json`, a Compose file and a README. None of them contains an address or
+ * a secret of the recorded cluster.
  *
- * @param checks the only ones that the test runs; left out: all
+ * @param checks the checks that the test runs; by default it runs all
  */
 export async function writeReproduction(
   folder: string,
@@ -92,7 +93,7 @@ export async function writeReproduction(
   const lab: LabFile = { version: 1, faults: [...trial.faults], upstreamHeader, undeclared: [...undeclared], spec };
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, LAB_FILE), `${JSON.stringify(lab, null, 2)}\n`);
-  await writeFile(join(folder, 'repro.test.ts'), testOf(first, trial, checks));
-  await writeFile(join(folder, 'compose.yaml'), composeOf(folder, projectFolder(process.cwd())));
-  await writeFile(join(folder, 'README.md'), readmeOf(first, trial, shape));
+  await writeFile(join(folder, 'repro.test.ts'), renderTest(first, trial, checks));
+  await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
+  await writeFile(join(folder, 'README.md'), renderReadme(first, trial, shape));
 }

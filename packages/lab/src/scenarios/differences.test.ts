@@ -4,7 +4,7 @@ import { failureDifferences, findingDifferences, healthyDifferences, type SpecRe
 const result = (on: string, status: SpecResult['status']): SpecResult => ({ spec: 'chat', on, status, reason: 'got 500' });
 const failsOnB = (because: string) => ({ fails: [{ spec: 'chat', on: ['b'], because }] });
 
-test('in a healthy lab a spec without a result is a difference, and one that says skip is not', () => {
+test('reports a spec without a result in a healthy lab, but not one marked as skipped', () => {
   expect(healthyDifferences([result('a', 'pass'), result('b', 'skipped-by-spec'), result('c', 'unknown')])).toEqual([
     'expected a pass, but "chat" on c is unknown: got 500',
   ]);

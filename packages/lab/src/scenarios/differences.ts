@@ -24,13 +24,13 @@ export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult
 
 const describeResult = ({ spec, on, status, reason }: SpecResult): string => `"${spec}" on ${on} is ${status}: ${reason}`;
 
-/** Without the fault every spec must pass, or its failure proves nothing. */
+/** Lists the specs that do not pass in a healthy lab. All must, or their failure with a fault would prove nothing. */
 export function healthyDifferences(results: readonly SpecResult[]): readonly string[] {
   const notPassed = results.filter(({ status }) => status !== 'pass' && status !== 'skipped-by-spec');
   return notPassed.map((result) => `expected a pass, but ${describeResult(result)}`);
 }
 
-/** The specs must fail where the scenario says, and nowhere else. */
+/** Lists the differences from the expected failures. The specs must fail where the scenario says, and nowhere else. */
 export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: readonly SpecResult[]): readonly string[] {
   const expected = fails.flatMap(({ spec, on, because }) => on.map((target) => ({ spec, on: target, because })));
   const isSame = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) => left.spec === right.spec && left.on === right.on;
@@ -55,20 +55,20 @@ function describeFinding(finding: ExpectedFinding): string {
   return `{ ${[...fields, `suspects: [${finding.suspects.join(', ')}]`].join(', ')} }`;
 }
 
-function asInScenario({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
+function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
   const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`);
   return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
 }
 
-const fits = (expected: ExpectedFinding, found: ExpectedFinding): boolean =>
+const matches = (expected: ExpectedFinding, found: ExpectedFinding): boolean =>
   FINDING_KEYS.every((key) => (expected[key] ?? found[key]) === found[key]) && xor(expected.suspects, found.suspects).length === 0;
 
-/** The diagnosis must have the scenario's findings, in any order, and no other. */
+/** Lists the missing and the unexpected findings. Their order does not matter. */
 export function findingDifferences(expected: readonly ExpectedFinding[], findings: readonly ComparedFinding[]): readonly string[] {
-  const unmatched = findings.map(asInScenario);
+  const unmatched = findings.map(toScenarioFinding);
   const differences: string[] = [];
   for (const finding of expected) {
-    const index = unmatched.findIndex((found) => fits(finding, found));
+    const index = unmatched.findIndex((found) => matches(finding, found));
     if (index === -1) differences.push(`missing finding ${describeFinding(finding)}`);
     else unmatched.splice(index, 1);
   }

@@ -14,16 +14,17 @@ const findingSchema = z.strictObject({
   suspects: z.array(z.string()),
 });
 
+/** A scenario is a regression test in a file: a cluster, specs, a fault, and the failures and findings that the fault must cause. */
 const scenarioSchema = z.strictObject({
   name: z.string(),
-  /** The lab's own cluster, or the path of a cluster file. */
+  /** The size of the default lab, or the path of a cluster file. */
   cluster: z.union([z.string(), z.strictObject({ nodes: z.int().min(1).max(MAX_NODES) })]).default({ nodes: 3 }),
   script: scriptSchema.default([]),
-  /** The checker reads and checks this key. */
+  /** aisbf-check itself parses and validates the specs. */
   specs: z.array(z.unknown()).default([]),
-  /** `ID[:TARGET]`. Each of several faults is tried alone. */
+  /** Each fault has the form `ID[:TARGET]`. Several faults are tried one at a time. */
   fault: oneOrMore,
-  /** Chats that the neighbouring environment gets before each run. */
+  /** Chats that are sent to the staging environment before each run. */
   stagingChats: z.array(z.looseObject({ model: z.string(), messages: z.array(z.json()) })).default([]),
   observeMs: z.int().min(0).default(0),
   fails: z.array(

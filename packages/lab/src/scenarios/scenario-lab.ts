@@ -19,7 +19,10 @@ async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): P
   return specs.length === 0 ? cluster : { ...cluster, specs: await loadSpecsNamedIn(path, cluster) };
 }
 
-/** @throws where the scenario's cluster file or its specs have mistakes */
+/**
+ * Derives the lab's options from a scenario.
+ * @throws if the scenario's cluster file or its specs are invalid
+ */
 export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> {
   if (typeof scenario.cluster !== 'string') return { options: scenario.cluster };
   const path = resolve(dirname(scenario.path), scenario.cluster);
@@ -34,7 +37,7 @@ async function writeClusterFile(lab: Lab, userFile: UserFile | undefined): Promi
   return file;
 }
 
-/** What a run in the lab is about. It is loaded for each run, because a fault may change the lab's cluster file. */
+/** Loads the cluster and the checks for one run. It is called for each run, because a fault may change the lab's cluster file. */
 export async function loadSubject(
   lab: Lab,
   scenario: Scenario,

@@ -11,14 +11,14 @@ import { readScenario, type Scenario } from './scenario-file.js';
 import { loadSubject, planScenarioLab, type ScenarioLab } from './scenario-lab.js';
 
 export interface ScenarioOptions extends Pick<LabOptions, 'engine' | 'containers' | 'nodeKind' | 'repair' | 'log'> {
-  /** Makes each run. Default: `runChecks` of aisbf-check. */
+  /** The function that performs each run. The default is `runChecks` of aisbf-check. */
   readonly runChecks?: (options: RunChecksOptions) => Promise<RunChecksResult>;
 }
 
-/** Assertions of your own. They are called before each run: in the healthy lab, and with each fault. */
+/** Your own assertions. They are called once in the healthy lab and once with each fault, before the checks run. */
 export type LabAssertions = (lab: Lab, fault: string | undefined) => Promise<void>;
 
-function demandNoDifferences({ path }: Scenario, state: string, differences: readonly string[]): void {
+function assertNoDifferences({ path }: Scenario, state: string, differences: readonly string[]): void {
   if (differences.length === 0) return;
   const lines = differences.map((difference) => `\n  ${difference}`).join('');
   throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
@@ -33,17 +33,17 @@ async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Pro
   }
 }
 
-/** Makes one run: of every check, or with `onlySpecs` of all specs or the named ones. */
+/** Runs every check or, with `onlySpecs`, only the specs (all of them, or the named ones). */
 type CheckLab = (onlySpecs?: Pick<RunChecksOptions, 'specs'>) => Promise<RunChecksResult>;
 
 async function differencesWithFault(scenario: Scenario, check: CheckLab): Promise<readonly string[]> {
   const { view, document } = await check();
   const results = specResultsOf(view.cells);
-  // A run sends no more chats where one has failed, so a built-in check may keep a spec from failing. Such specs run again, alone.
-  const withheld = scenario.fails
+  // A run stops sending chats to a target after one fails, so a built-in check may keep a spec from running. Such specs are rerun alone.
+  const skippedSpecs = scenario.fails
     .map(({ spec }) => spec)
     .filter((name) => results.some(({ spec, status }) => spec === name && status === 'not-evaluated'));
-  const repeated = withheld.length === 0 ? [] : specResultsOf((await check({ specs: withheld })).view.cells);
+  const repeated = skippedSpecs.length === 0 ? [] : specResultsOf((await check({ specs: skippedSpecs })).view.cells);
   return [
     ...failureDifferences(scenario, [...results, ...repeated]),
     ...findingDifferences(scenario.finding, document.findings),
@@ -51,7 +51,7 @@ async function differencesWithFault(scenario: Scenario, check: CheckLab): Promis
   ];
 }
 
-/** Runs scenarios one after the other. Consecutive scenarios with the same cluster share a lab. */
+/** Runs scenarios (regression tests that pair a fault with its expected results) in sequence. Consecutive ones with the same cluster share a lab. */
 export class ScenarioRunner implements AsyncDisposable {
   readonly #options: ScenarioOptions;
   #current: { readonly key: string; readonly lab: Lab } | undefined;
@@ -80,7 +80,7 @@ export class ScenarioRunner implements AsyncDisposable {
     }
   }
 
-  /** Ends the lab. */
+  /** Stops the current lab. */
   async stop(): Promise<void> {
     const lab = this.#current?.lab;
     this.#current = undefined;
@@ -109,19 +109,19 @@ export class ScenarioRunner implements AsyncDisposable {
       const selection = onlySpecs === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...onlySpecs };
       return (this.#options.runChecks ?? runChecks)({ cluster, env: lab.env, ...selection });
     };
-    const assert = async (fault: string | undefined): Promise<void> => {
+    const runAssertions = async (fault: string | undefined): Promise<void> => {
       await clearResponseCaches(lab);
       await assertions?.(lab, fault);
     };
 
     await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
-    await assert(undefined);
-    demandNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf((await check({})).view.cells)));
+    await runAssertions(undefined);
+    assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(specResultsOf((await check({})).view.cells)));
 
     for (const name of scenario.fault) {
       const { fault, place } = findFault(name, lab.spec);
-      const compare = () => assert(name).then(() => differencesWithFault(scenario, check));
-      demandNoDifferences(scenario, `with ${name}`, await withFaults([fault.on(lab, place)], compare, { provesAbsence: false }));
+      const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, check));
+      assertNoDifferences(scenario, `with ${name}`, await withFaults([fault.on(lab, place)], compare, { provesAbsence: false }));
     }
   }
 }

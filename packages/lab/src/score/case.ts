@@ -1,71 +1,72 @@
 import type { LabOptions } from '../lab-options.js';
 
-/** A lab of another size than the usual one, by canonical ids. */
+/** The size of a lab that differs from the default, with the ids of the identities and routes that it keeps. */
 export type LabSize = Required<Pick<LabOptions, 'nodes' | 'contract' | 'identities' | 'routes'>>;
 
-/** A fault at one place of a lab. */
+/** One case of `aisbf-check score`: a fault at one target. */
 export interface FaultCase {
   readonly id: string;
-  /** Canonical; empty where the fault has no place. */
+  /** The target's id. It is empty if the fault takes no target. */
   readonly place: string;
-  /** Draws the values of the fault's ranges; left out: the middle of each. */
+  /** The seed for the values of the fault's ranges. Without it, each value is the middle of its range. */
   readonly seed?: number;
-  /** Of the lab that is started for this case alone; left out: the usual one, which serves many. */
+  /** If set, the case gets its own lab of this size instead of the shared default lab. */
   readonly size?: LabSize;
 }
 
-/** A lab in which nothing is wrong. */
+/** A case without a fault, which tests for false positives. */
 export interface HealthyCase {
   readonly options: LabSize;
 }
 
-/** What came of a fault. What could not be tried is no hit: `failed` says why, and everything else is false. */
+/** The result of a fault case. A case that could not be run counts as a miss, and `failed` has the reason. */
 export interface FaultOutcome extends FaultCase {
+  /** Whether the fault was proven to have taken effect. */
   readonly inForce: boolean;
-  /** Something was found. */
+  /** Whether there was any finding. */
   readonly detected: boolean;
-  /** A finding names exactly the suspects. */
+  /** Whether a finding names exactly the expected suspects. */
   readonly culprit: boolean;
-  /** That finding's, or else the first one's. */
+  /** Whether that finding (or else the first one) has the expected layer. `fix` and `symptom` work in the same way. */
   readonly layer: boolean;
   readonly fix: boolean;
   readonly symptom: boolean;
   readonly exitCode: boolean;
-  /** Findings besides the one that is right. */
+  /** The number of false positives: findings other than the correct one. */
   readonly falseBlame: number;
-  /** Gone again when healed. */
+  /** Whether the fault was gone after the revert. */
   readonly healed: boolean;
-  /** What was drawn for this injection. */
+  /** The values chosen for the fault's ranges. */
   readonly drawn: Readonly<Record<string, number>>;
-  /** Titles of what was found. */
+  /** The titles of the findings. */
   readonly found: readonly string[];
   readonly failed: string | null;
   readonly seconds: number;
 }
 
-/** What came of a healthy lab. */
+/** The result of a healthy case. */
 export interface HealthyOutcome extends HealthyCase {
-  /** Titles of what was found, all of it false. */
+  /** The titles of the findings, all of which are false positives. */
   readonly falseAlarms: readonly string[];
   readonly exitCode: number | null;
   readonly failed: string | null;
   readonly seconds: number;
 }
 
-/** Whether a fault was brought about, found and named as it should be, and nobody else was blamed. */
+/** Whether a fault was injected, diagnosed correctly without false positives, and reverted. */
 export function isRight(outcome: FaultOutcome): boolean {
   const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame, healed: reverted } = outcome;
   return inForce && detected && culprit && layer && fix && symptom && exitCode && reverted && falseBlame === 0;
 }
 
-/** Whether a healthy lab stood and nothing was found in it. */
+/** Whether a healthy lab started and had no finding. */
 export const isQuiet = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
 
-/** A size as people read it. */
+/** Formats a lab's size for the output. */
 export const sizeText = ({ nodes, identities, routes }: LabSize): string =>
   `${nodes} nodes, ${identities.length} identities, ${routes.length} routes`;
 
-/** A case as people read it: the fault, its target and what was drawn for it. */
+/** Formats a case for the output: the fault, its target and its randomly chosen values. */
 export function caseName({ id, place, drawn, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
   const values = [
     ...Object.entries(drawn).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`),

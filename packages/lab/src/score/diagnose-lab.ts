@@ -6,13 +6,13 @@ import type { Lab } from '../lab.js';
 import { startOtherClients } from '../other-clients.js';
 
 export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env'> {
-  /** How long nodes are observed at least, in milliseconds; left out: as the cluster file says. */
+  /** The minimum time for which nodes are observed, in milliseconds. The default comes from the cluster file. */
   readonly observeMs?: number | undefined;
-  /** The budget of completions; left out: as the cluster file says. */
+  /** The most chat completions that the run may request. The default comes from the cluster file. */
   readonly completions?: number | undefined;
 }
 
-/** Runs checks against a lab as a person would: by its cluster file and environment, nothing else. */
+/** Runs checks against a lab as a user would, with nothing but its cluster file and environment variables. */
 export async function checkLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
   const file = join(lab.internals.warden.dir, 'checks.yaml');
   const document = parseDocument(lab.clusterFile);
@@ -23,15 +23,15 @@ export async function checkLab(lab: Lab, { observeMs, completions, ...options }:
 }
 
 export interface DiagnoseOptions {
-  /** Where to keep the run record; left out: nowhere. */
+  /** A path for the run record. By default none is written. */
   readonly record?: string | undefined;
-  /** Requests a second that other clients send meanwhile; default none. */
+  /** Background traffic during the run, in requests per second. By default there is none. */
   readonly otherClients?: number;
-  /** The budget of completions; left out: none. */
+  /** The most chat completions that the run may request. By default there is no limit. */
   readonly completions?: number | undefined;
 }
 
-/** Runs every check against a lab, and says what it found. */
+/** Runs every check against a lab and returns the result document. */
 export async function diagnoseLab(lab: Lab, { record, otherClients = 0, completions }: DiagnoseOptions = {}): Promise<Document> {
   await using _clients = otherClients === 0 ? undefined : startOtherClients(lab, otherClients);
   const { document } = await checkLab(lab, { record, completions });

@@ -27,16 +27,16 @@ const finding = (culprits: readonly Suspect[], rivals: Finding['rivals'] = []): 
 const expected = (...culprits: readonly Suspect[]) =>
   ({ symptom: null, layer: 'cache', fix: 'infrastructure', exitCode: 1, culprits }) as const;
 
-describe('the component that is wrong', () => {
-  it('is named, whatever the finding is called, and nobody innocent is', () => {
+describe('the faulty component', () => {
+  it('counts as named regardless of the id of the finding', () => {
     expect(judgeComponent([finding([node])], expected(node))).toEqual({ named: true, offered: true, innocent: [] });
   });
 
-  it('is not named by a finding on another one, which is innocent', () => {
+  it('is not named by a finding about another component, which is a false positive', () => {
     expect(judgeComponent([finding([redis])], expected(node))).toEqual({ named: false, offered: false, innocent: ['store redis'] });
   });
 
-  it('is only offered where it is an alternative', () => {
+  it('counts only as offered if it is an alternative', () => {
     expect(judgeComponent([finding([redis], [[node]])], expected(node))).toEqual({ named: false, offered: true, innocent: [] });
   });
 
@@ -44,12 +44,12 @@ describe('the component that is wrong', () => {
     expect(judgeComponent([finding([redis])], expected(setting)).named).toBe(true);
   });
 
-  it('is the node where an identity only says what fails there', () => {
+  it('is the node if a finding names both a node and an identity', () => {
     expect(judgeComponent([finding([node, identity])], expected(node)).named).toBe(true);
     expect(judgeComponent([finding([identity])], expected(node)).named).toBe(false);
   });
 
-  it('is not named where nothing is found', () => {
+  it('is not named if there is no finding', () => {
     expect(judgeComponent([], expected(node))).toEqual({ named: false, offered: false, innocent: [] });
   });
 });

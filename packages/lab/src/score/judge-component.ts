@@ -3,56 +3,56 @@ import type { Expected } from '../lab.js';
 
 type Suspects = Expected['culprits'];
 
-/** The store that a layer is about; what is wrong with neither is the whole cluster. */
-const STORES: Readonly<Record<string, Suspects[number]>> = {
+/** The store that belongs to a layer. Other layers map to the whole cluster. */
+const STORE_BY_LAYER: Readonly<Record<string, Suspects[number]>> = {
   database: { factor: 'store', level: 'mysql' },
   cache: { factor: 'store', level: 'redis' },
 };
 const EVERYTHING = { factor: 'everything', level: '*' } as const;
 
-const OF_ALL_NODES: readonly string[] = ['setting', 'environment', 'everything'];
+/** These kinds of suspects affect all nodes alike. */
+const CLUSTER_WIDE_FACTORS: readonly string[] = ['setting', 'environment', 'everything'];
 
-/** What is wrong on every node alike is wrong with what they share: the store of that layer, or else the whole cluster. */
+/** Maps a suspect to a component. A problem of all nodes belongs to what they share: the layer's store, or else the whole cluster. */
 const componentOf = (suspect: Suspects[number], layer: string | null): Suspects[number] =>
-  OF_ALL_NODES.includes(suspect.factor) ? (STORES[layer ?? ''] ?? EVERYTHING) : suspect;
+  CLUSTER_WIDE_FACTORS.includes(suspect.factor) ? (STORE_BY_LAYER[layer ?? ''] ?? EVERYTHING) : suspect;
 
-/** Identities and routes are what a request is about. Named with a component they say where it fails, not what fails. */
-const SUBJECTS: readonly string[] = ['identity', 'route'];
+/** These kinds of suspects describe requests. Next to a component they only say which requests fail, so they are then ignored. */
+const REQUEST_FACTORS: readonly string[] = ['identity', 'route'];
 
-/** The components that suspects stand for, each as `node aisbf-2`. */
+/** Returns the components that the suspects stand for, each in the form `node aisbf-2`. */
 export function componentsOf(suspects: Suspects, layer: string | null): readonly string[] {
-  const components = suspects.filter(({ factor }) => !SUBJECTS.includes(factor));
+  const components = suspects.filter(({ factor }) => !REQUEST_FACTORS.includes(factor));
   const named = (components.length === 0 ? suspects : components).map((suspect) => componentOf(suspect, layer));
   return [...new Set(named.map(({ factor, level }) => `${factor} ${level}`))].sort();
 }
 
-const inWords = (suspects: Suspects, layer: string | null): string => componentsOf(suspects, layer).join(', ');
+const componentsKey = (suspects: Suspects, layer: string | null): string => componentsOf(suspects, layer).join(', ');
 
 export interface JudgedComponent {
-  /** A finding names exactly the component that is wrong. */
+  /** Whether a finding names exactly the faulty component. */
   readonly named: boolean;
-  /** Or has it among the alternatives that the run could not separate. */
+  /** Whether a finding names it, or lists it as an alternative that the run could not rule out. */
   readonly offered: boolean;
-  /** What was named and is innocent. */
+  /** The healthy components that were named. */
   readonly innocent: readonly string[];
 }
 
-/** Holds the components that findings name against the one that is wrong, whatever the findings are called. */
+/** Scores a diagnosis by the components that its findings name. The ids of the findings do not matter. */
 export function judgeComponent(findings: readonly Finding[], { culprits, layer }: Expected): JudgedComponent {
-  const wanted = inWords(culprits, layer);
-  const isWanted = (suspects: readonly Suspect[], own: Finding): boolean => inWords(suspects, own.layer ?? layer) === wanted;
-  const named = findings.some((finding) => isWanted(finding.culprits, finding));
-  const guilty = new Set(wanted.split(', '));
-  const blamed = findings.flatMap((finding) =>
-    finding.rivals.some((rival) => isWanted(rival, finding))
-      ? []
-      : inWords(finding.culprits, finding.layer ?? layer)
-          .split(', ')
-          .filter((name) => name !== ''),
-  );
+  const expectedKey = componentsKey(culprits, layer);
+  const isExpected = (suspects: readonly Suspect[], finding: Finding): boolean =>
+    componentsKey(suspects, finding.layer ?? layer) === expectedKey;
+  const hasExpectedAlternative = (finding: Finding): boolean => finding.rivals.some((rival) => isExpected(rival, finding));
+  const named = findings.some((finding) => isExpected(finding.culprits, finding));
+  const faulty = new Set(expectedKey.split(', '));
+  const accused = findings
+    .filter((finding) => !hasExpectedAlternative(finding))
+    .flatMap((finding) => componentsKey(finding.culprits, finding.layer ?? layer).split(', '))
+    .filter((name) => name !== '');
   return {
     named,
-    offered: named || findings.some((finding) => finding.rivals.some((rival) => isWanted(rival, finding))),
-    innocent: [...new Set(blamed)].filter((name) => !guilty.has(name) && name !== inWords([EVERYTHING], null)),
+    offered: named || findings.some(hasExpectedAlternative),
+    innocent: [...new Set(accused)].filter((name) => !faulty.has(name) && name !== componentsKey([EVERYTHING], null)),
   };
 }

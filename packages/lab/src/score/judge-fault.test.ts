@@ -32,8 +32,8 @@ const document = (findings: readonly Finding[], exitCode: Document['exitCode'] =
 const judged = (...findings: readonly Finding[]) => judgeFault(document(findings), expected);
 const node = { factor: 'node', level: 'n1' } as const;
 
-describe('a fault is scored by what was found', () => {
-  it('right in everything, the culprits in any order', () => {
+describe('judgeFault', () => {
+  it('accepts the expected finding with its suspects in any order', () => {
     expect(judged(finding())).toMatchObject({
       detected: true,
       culprit: true,
@@ -45,15 +45,15 @@ describe('a fault is scored by what was found', () => {
     });
   });
 
-  it('nothing found: nothing is right, and nobody is blamed', () => {
+  it('counts no finding as a miss without false positives', () => {
     expect(judged()).toMatchObject({ detected: false, culprit: false, layer: false, fix: false, symptom: false, falseBlame: 0 });
   });
 
-  it('one culprit short is another culprit, and a false blame', () => {
+  it('counts a finding that lacks a suspect as a false positive', () => {
     expect(judged(finding({ culprits: [node] }))).toMatchObject({ detected: true, culprit: false, layer: true, fix: true, falseBlame: 1 });
   });
 
-  it('a second finding beside the right one is a false blame', () => {
+  it('counts an additional finding as a false positive', () => {
     expect(judged(finding({ culprits: [node], layer: 'database' }), finding())).toMatchObject({
       culprit: true,
       layer: true,
@@ -69,7 +69,7 @@ describe('a fault is scored by what was found', () => {
     expect(judged(finding(more))).toMatchObject({ culprit: true, [what]: false });
   });
 
-  it('another exit code is told', () => {
+  it('reports a wrong exit code', () => {
     expect(judgeFault(document([finding()], 0), expected)).toMatchObject({ exitCode: false });
   });
 });

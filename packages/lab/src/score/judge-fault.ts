@@ -4,26 +4,27 @@ import type { FaultOutcome } from './case.js';
 
 type Judged = Pick<FaultOutcome, 'detected' | 'culprit' | 'layer' | 'fix' | 'symptom' | 'exitCode' | 'falseBlame' | 'found'>;
 
-const inWords = (suspects: Expected['culprits']): string =>
+const suspectsKey = (suspects: Expected['culprits']): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
     .sort()
     .join(', ');
 
-/** Holds what was found against what had to be. */
+/** Compares a diagnosis with the finding that an injected fault should cause. */
 export function judgeFault({ findings, exitCode }: Pick<Document, 'findings' | 'exitCode'>, expected: Expected): Judged {
-  const wanted = inWords(expected.culprits);
-  const named = findings.filter(({ culprits }) => inWords(culprits) === wanted);
-  const right = named.find(({ layer, fix }) => layer === expected.layer && fix === expected.fix) ?? named[0];
-  const told = right ?? findings[0];
+  const expectedKey = suspectsKey(expected.culprits);
+  const withExpectedSuspects = findings.filter(({ culprits }) => suspectsKey(culprits) === expectedKey);
+  const correct =
+    withExpectedSuspects.find(({ layer, fix }) => layer === expected.layer && fix === expected.fix) ?? withExpectedSuspects[0];
+  const compared = correct ?? findings[0];
   return {
     detected: findings.length > 0,
-    culprit: right !== undefined,
-    layer: told?.layer === expected.layer,
-    fix: told?.fix === expected.fix,
-    symptom: told !== undefined && told.symptom === expected.symptom,
+    culprit: correct !== undefined,
+    layer: compared?.layer === expected.layer,
+    fix: compared?.fix === expected.fix,
+    symptom: compared !== undefined && compared.symptom === expected.symptom,
     exitCode: exitCode === expected.exitCode,
-    falseBlame: findings.length - (right === undefined ? 0 : 1),
+    falseBlame: findings.length - (correct === undefined ? 0 : 1),
     found: findings.map(({ title }) => title),
   };
 }

@@ -18,9 +18,9 @@ export const keptShape = z.object({
   }),
 });
 
-const EXPECTED = '.expected.json';
+const EXPECTED_SUFFIX = '.expected.json';
 
-/** A fault that was diagnosed once: what it is, what had to be found, and the run record. */
+/** A fault case that `score --records` has stored: the fault, its target (`place`), the expected finding and the run record. */
 export interface KeptFault {
   readonly id: string;
   readonly place: string;
@@ -28,32 +28,32 @@ export interface KeptFault {
   readonly record: RunRecord;
 }
 
-/** Notes in a folder what has to be found, and says where the run record belongs. */
+/** Writes a fault's expected finding into the folder, and returns the path for its run record. */
 export async function keepFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
   const parts = [id, target.replaceAll('/', '+'), seed ?? ''].filter((part) => part !== '');
   const name = join(folder, parts.join('@'));
   await mkdir(folder, { recursive: true });
-  await writeFile(`${name}${EXPECTED}`, `${JSON.stringify({ id, place: target, expected }, null, 2)}\n`);
+  await writeFile(`${name}${EXPECTED_SUFFIX}`, `${JSON.stringify({ id, place: target, expected }, null, 2)}\n`);
   return `${name}.ndjson`;
 }
 
 /**
- * Reads the faults of a folder one by one: records are large.
- * @throws LabUsageError where the folder holds none
+ * Reads the stored faults of a folder one at a time, because records are large.
+ * @throws LabUsageError if the folder has none
  */
 export async function* keptFaults(folder: string): AsyncIterable<KeptFault> {
   const files = await readdir(folder).catch((): readonly string[] => []);
-  const names = files.filter((file) => file.endsWith(EXPECTED)).toSorted();
+  const names = files.filter((file) => file.endsWith(EXPECTED_SUFFIX)).toSorted();
   if (names.length === 0)
     throw new LabUsageError(
       `Failed to read run records: ${folder} holds none. Please write them with \`aisbf-check score --records ${folder}\`.`,
     );
   for (const name of names) {
-    const record = `${name.slice(0, -EXPECTED.length)}.ndjson`;
+    const record = `${name.slice(0, -EXPECTED_SUFFIX.length)}.ndjson`;
     // A fault that could not be injected has no record.
     if (!files.includes(record)) continue;
     const run = await readRecord(join(folder, record));
-    // A run that was killed saw too little to find anything.
+    // A run that was killed is incomplete, so it is skipped.
     if (run.ended !== undefined) yield { ...keptShape.parse(JSON.parse(await readFile(join(folder, name), 'utf8'))), record: run };
   }
 }

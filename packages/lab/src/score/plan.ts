@@ -8,7 +8,7 @@ import { seededRandom } from '../spec/seeded-random.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { FaultCase, HealthyCase, LabSize } from './case.js';
 
-/** Providers that a chat over the routes of a lab may reach. */
+/** Returns the providers that a chat over the lab's routes can reach. */
 function providersInUse({ routes, rotations, autoselects }: LabSpec): ReadonlySet<string> {
   const ofRotation = (id: string): readonly string[] =>
     rotations.find((one) => one.id === id)?.members.map(({ provider }) => provider) ?? [];
@@ -22,134 +22,136 @@ function providersInUse({ routes, rotations, autoselects }: LabSpec): ReadonlySe
   );
 }
 
+/** The settings of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 export interface ScoreOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
   readonly release?: string;
   readonly repair: boolean;
-  /** `ID` (at every place) or `ID:PLACE`; empty: every fault. */
+  /** The faults to test, as `ID` (at every target) or `ID:TARGET`. An empty list means all faults. */
   readonly faults: readonly string[];
-  /** Each fault at one of its targets, drawn by the seed, and not at every one. */
+  /** Whether each fault is tested at one random target instead of at every target. */
   readonly oneTarget: boolean;
-  /** Each fault at one of its targets in a lab of its own, whose numbers of nodes, identities and routes are drawn by the seed. */
+  /** Whether each fault is tested at one target in its own lab, with a random number of nodes, identities and routes. */
   readonly drawnSizes: boolean;
-  /** So many of the faults at their targets, drawn by the seed; 0: only healthy labs. Left out: all. */
+  /** The size of a random sample of the fault cases. By default all run, and with 0 only healthy labs do. */
   readonly sample?: number;
-  /** How many healthy labs. */
+  /** The number of healthy labs. */
   readonly healthy: number;
-  /** So many requests a second of other clients during each diagnosis; 0: it has the cluster for itself. */
+  /** Background traffic during each diagnosis, in requests per second. */
   readonly otherClients: number;
-  /** The budget of completions of each run; left out: none. */
+  /** The most chat completions that each run may request. By default there is no limit. */
   readonly completions?: number;
   readonly seed: number;
-  /** How often a fault with ranges is tried, each time at a drawn target with drawn values; 0: once at every target, with the middle. */
+  /** How often each fault with ranges is tested, with a random target and values. With 0, faults use the middle of their ranges. */
   readonly draws: number;
-  /** Labs at once. */
+  /** The number of labs that run at once. */
   readonly jobs: number;
-  /** The folder that keeps the run record of each fault; left out: none is kept. */
+  /** The folder for the run records. By default none are written. */
   readonly records?: string;
 }
 
-const NODES = 3;
-const OF_PROVIDERS: readonly TargetKind[] = ['provider', 'node/provider'];
-/** With fewer nodes or routes nothing can be compared. */
+const DEFAULT_NODE_COUNT = 3;
+const PROVIDER_TARGET_KINDS: readonly TargetKind[] = ['provider', 'node/provider'];
+/** The diagnosis compares nodes and routes with each other, so it needs at least this many of each. */
 const MIN_TO_COMPARE = 2;
-const MAX = { nodes: 7, identities: 4, routes: 8 } as const;
+const MAX_SIZE = { nodes: 7, identities: 4, routes: 8 } as const;
 
 /**
- * Every fault that this engine and these nodes can be brought to show, at every place of a lab of three; or those that are asked for.
- * @throws LabUsageError for a fault or place that is not there
+ * Plans the fault cases: the requested faults, or by default every fault that the engine and node kind support, at every target of a 3-node lab.
+ * @throws LabUsageError for an unknown fault or target
  */
 export function faultCases({ engine, nodeKind, faults, sample, oneTarget, drawnSizes, draws, seed }: ScoreOptions): readonly FaultCase[] {
-  const spec = labSpec({ nodes: NODES });
-  const sent = faults.map((text) => ({ text, found: findFault(text, spec) }));
+  const spec = labSpec({ nodes: DEFAULT_NODE_COUNT });
+  const requested = faults.map((text) => ({ text, found: findFault(text, spec) }));
   const wanted =
-    sent.length === 0
+    requested.length === 0
       ? knownFaults
           .filter((fault) => fault.engine === undefined || fault.engine === engine)
           .filter(({ released }) => nodeKind === 'fake' || released)
           .flatMap((fault) => faultTargets(fault, spec))
-      : sent.flatMap(({ text, found: { fault, place: target } }) =>
+      : requested.flatMap(({ text, found: { fault, place: target } }) =>
           text.includes(':') ? [{ id: fault.id, place: target }] : faultTargets(fault, spec),
         );
   const cases = wanted.map(({ id, place: target = '' }) => ({ id, place: target }));
-  const planned = draws > 0 ? drawnCases(cases, draws, seed) : oneTarget || drawnSizes ? oneOfEach(cases, seed) : cases;
-  const some = sample === undefined ? planned : drawnSome(planned, sample, seededRandom(seed));
-  return drawnSizes ? inDrawnSizes(some, seed) : some;
+  const planned = draws > 0 ? withRandomValues(cases, draws, seed) : oneTarget || drawnSizes ? oneCasePerFault(cases, seed) : cases;
+  const sampled = sample === undefined ? planned : randomSample(planned, sample, seededRandom(seed));
+  return drawnSizes ? withRandomSizes(sampled, seed) : sampled;
 }
 
-/** Each fault at a target that a lab of drawn size has. */
-function inDrawnSizes(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
+/** Gives each fault a lab of random size, and a target that exists in that lab. */
+function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   return cases.map(({ id }) => {
     for (;;) {
-      const size = drawnSize('aisbf-0.99', random, MIN_TO_COMPARE);
+      const size = randomSize('aisbf-0.99', random, MIN_TO_COMPARE);
       const spec = narrow(labSpec(size), size);
       // Without the dedicated test user no check writes to the database.
       if (!spec.identities.some(({ harness }) => harness === true) || spec.routes.length < MIN_TO_COMPARE) continue;
-      const fault = findFault(id, labSpec({ nodes: NODES })).fault;
+      const fault = findFault(id, labSpec({ nodes: DEFAULT_NODE_COUNT })).fault;
       if (!fault.isPossible(spec)) continue;
       const inUse = providersInUse(spec);
-      // A provider that no route uses is seen by nobody.
-      const isSeen = ({ place }: FaultCase): boolean => !OF_PROVIDERS.includes(fault.at) || inUse.has(place.split('/').at(-1) ?? '');
+      // A fault of a provider that no route uses cannot be detected.
+      const isDetectable = ({ place }: FaultCase): boolean =>
+        !PROVIDER_TARGET_KINDS.includes(fault.at) || inUse.has(place.split('/').at(-1) ?? '');
       const possible = faultTargets(fault, spec).map(({ place = '' }) => ({ id, place }));
-      const target = atOneTarget(possible.filter(isSeen), id, random);
+      const target = pickRandomCase(possible.filter(isDetectable), id, random);
       if (target !== undefined && (target.place !== '' || fault.at === 'none')) return { ...target, size };
     }
   });
 }
 
-/** The fault at one of its targets; undefined where it is not among these. */
-function atOneTarget(cases: readonly FaultCase[], id: string, random: () => number): FaultCase | undefined {
+/** Picks a random case of the fault with that id. Returns undefined if there is none. */
+function pickRandomCase(cases: readonly FaultCase[], id: string, random: () => number): FaultCase | undefined {
   const possible = cases.filter((one) => one.id === id);
   return possible[Math.floor(random() * possible.length)];
 }
 
-function oneOfEach(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
+function oneCasePerFault(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
-  return [...new Set(cases.map(({ id }) => id))].flatMap((id) => atOneTarget(cases, id, random) ?? []);
+  return [...new Set(cases.map(({ id }) => id))].flatMap((id) => pickRandomCase(cases, id, random) ?? []);
 }
 
-/** Of the faults that have ranges: so many times each, every time at one of its targets and with values of its own. */
-function drawnCases(cases: readonly FaultCase[], draws: number, seed: number): readonly FaultCase[] {
+/** Repeats each fault that has ranges `draws` times, each time with a random target and its own seed. */
+function withRandomValues(cases: readonly FaultCase[], draws: number, seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   const ids = new Set(knownFaults.filter(({ ranges }) => Object.keys(ranges).length > 0).map(({ id }) => id));
   return [...ids].flatMap((id) =>
     Array.from({ length: draws }).flatMap(() => {
-      const one = atOneTarget(cases, id, random);
-      return one === undefined ? [] : { ...one, seed: Math.floor(random() * 2 ** 31) };
+      const picked = pickRandomCase(cases, id, random);
+      return picked === undefined ? [] : { ...picked, seed: Math.floor(random() * 2 ** 31) };
     }),
   );
 }
 
-/** So many of a list, in its order. */
-function drawnSome<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
+/** Returns a random sample of `count` items in their original order. */
+function randomSample<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
   const chosen = items
-    .map((item, index) => ({ item, index, at: random() }))
-    .sort((left, right) => left.at - right.at)
+    .map((item, index) => ({ item, index, rank: random() }))
+    .sort((left, right) => left.rank - right.rank)
     .slice(0, count);
   return chosen.sort((left, right) => left.index - right.index).map(({ item }) => item);
 }
 
-/** At least one of a list. */
-const some = <T>(items: readonly T[], most: number, random: () => number): readonly T[] =>
-  drawnSome(items, 1 + Math.floor(random() * Math.min(most, items.length)), random);
+/** Returns a random sample of 1 to `maxCount` items. */
+const randomSubset = <T>(items: readonly T[], maxCount: number, random: () => number): readonly T[] =>
+  randomSample(items, 1 + Math.floor(random() * Math.min(maxCount, items.length)), random);
 
-function drawnSize(contract: LabContract, random: () => number, fewestNodes = 1): LabSize {
+function randomSize(contract: LabContract, random: () => number, minNodes = 1): LabSize {
   const spec = labSpec({ nodes: 1, contract });
-  const nodes = fewestNodes + Math.floor(random() * (MAX.nodes + 1 - fewestNodes));
+  const nodes = minNodes + Math.floor(random() * (MAX_SIZE.nodes + 1 - minNodes));
   for (;;) {
-    const identities = some(spec.identities, MAX.identities, random).map(({ id }) => id);
+    const identities = randomSubset(spec.identities, MAX_SIZE.identities, random).map(({ id }) => id);
     const possible = spec.routes.filter((route) => route.identities.some((id) => identities.includes(id))).map(({ id }) => id);
-    if (possible.length > 0) return { nodes, contract, identities, routes: some(possible, MAX.routes, random) };
+    if (possible.length > 0) return { nodes, contract, identities, routes: randomSubset(possible, MAX_SIZE.routes, random) };
   }
 }
 
-/** Healthy labs of random sizes, under both contracts in turn where the nodes keep both. */
+/** Plans healthy labs of random sizes. With fake nodes they alternate between the 2 contracts. */
 export function healthyCases({ healthy, nodeKind, seed }: ScoreOptions): readonly HealthyCase[] {
   const random = seededRandom(seed);
   const contracts: readonly LabContract[] = nodeKind === 'fake' ? ['aisbf-0.99', 'playbook'] : ['aisbf-0.99'];
   return Array.from({ length: healthy }, (_, index) => ({
-    options: drawnSize(contracts[index % contracts.length] ?? 'aisbf-0.99', random),
+    options: randomSize(contracts[index % contracts.length] ?? 'aisbf-0.99', random),
   }));
 }

@@ -20,11 +20,11 @@ export interface ScoreProgress {
   healthy(outcome: HealthyOutcome): void;
 }
 
-/** Takes from the front of `left` until it is empty; several take from the same. */
-export async function work<T>(left: T[], signal: AbortSignal | undefined, one: (item: T) => Promise<void>): Promise<void> {
-  for (let next = left.shift(); next !== undefined; next = left.shift()) {
+/** Processes items from the front of a queue until it is empty or the signal aborts. Several workers can share one queue. */
+export async function work<T>(queue: T[], signal: AbortSignal | undefined, handle: (item: T) => Promise<void>): Promise<void> {
+  for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     if (signal?.aborted === true) return;
-    await one(next);
+    await handle(next);
   }
 }
 
@@ -32,67 +32,71 @@ function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOpt
   return { engine, nodeKind, repair, ...omitUndefined({ release }) };
 }
 
-/** Labs beside the others for faults whose diagnosis mostly waits: they take minutes and hardly any processor, once they stand. */
-const waitingLabsFor = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
+/** The number of extra labs for slow faults, whose diagnosis takes minutes but uses almost no CPU. */
+const maxSlowLabs = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
 
+/** Whether the diagnosis of this fault mostly waits. */
 export const waits = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
 
-/** Takes every fault to every place, one lab per worker, each lab under other names; then the healthy labs. Ends early when told to. */
+/** Runs the fault cases and then the healthy ones. Each worker reuses one lab with its own random names. The signal stops it early. */
 export async function runScore(options: ScoreOptions, progress: ScoreProgress, signal?: AbortSignal): Promise<Score> {
-  const [cases, quiet] = [faultCases(options), healthyCases(options)];
-  progress.planned(cases.length, quiet.length);
-  const [faults, healthy]: [FaultOutcome[], HealthyOutcome[]] = [[], []];
-  const all = cases.map((fault, at) => ({ fault, at }));
-  const [waiting, faultsLeft] = [all.filter(({ fault }) => waits(fault)), all.filter(({ fault }) => !waits(fault))];
-  const quietLeft = quiet.map((one, at) => ({ one, at }));
+  const cases = faultCases(options);
+  const healthyLabs = healthyCases(options);
+  progress.planned(cases.length, healthyLabs.length);
+  const faults: FaultOutcome[] = [];
+  const healthy: HealthyOutcome[] = [];
+  const numberedFaults = cases.map((fault, position) => ({ fault, position }));
+  const slowQueue = numberedFaults.filter(({ fault }) => waits(fault));
+  const faultQueue = numberedFaults.filter(({ fault }) => !waits(fault));
+  const healthyQueue = healthyLabs.map((healthyCase, position) => ({ healthyCase, position }));
 
-  async function takeFaults(from: typeof all, index: number): Promise<void> {
-    const usual = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + index } };
-    await using standing = new StandingLab(usual);
-    await work(from, signal, async ({ fault, at }) => {
+  async function runFaults(queue: typeof numberedFaults, workerIndex: number): Promise<void> {
+    const defaultLab = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + workerIndex } };
+    await using reusableLab = new StandingLab(defaultLab);
+    await work(queue, signal, async ({ fault, position }) => {
       const outcome = await (fault.size === undefined
-        ? inLab(standing, fault, options)
-        : inOwnLab({ ...usual, ...fault.size }, fault, options));
-      faults[at] = outcome;
+        ? scoreInReusedLab(reusableLab, fault, options)
+        : scoreInNewLab({ ...defaultLab, ...fault.size }, fault, options));
+      faults[position] = outcome;
       progress.fault(outcome);
     });
   }
 
-  async function worker(index: number): Promise<void> {
-    await takeFaults(faultsLeft, index);
-    await work(quietLeft, signal, async ({ one, at }) => {
+  async function runWorker(workerIndex: number): Promise<void> {
+    await runFaults(faultQueue, workerIndex);
+    await work(healthyQueue, signal, async ({ healthyCase, position }) => {
       const { records, otherClients, completions } = options;
-      const record = records === undefined ? undefined : join(records, `healthy@${at + 1}.ndjson`);
-      const outcome = await scoreHealthy(one, labOptions(options), { record, otherClients, completions });
+      const record = records === undefined ? undefined : join(records, `healthy@${position + 1}.ndjson`);
+      const outcome = await scoreHealthy(healthyCase, labOptions(options), { record, otherClients, completions });
       healthy.push(outcome);
       progress.healthy(outcome);
     });
   }
 
-  const waitingLabs = Math.min(waitingLabsFor(options), waiting.length);
+  const slowLabs = Math.min(maxSlowLabs(options), slowQueue.length);
   await Promise.all([
-    ...Array.from({ length: options.jobs }, (_, index) => worker(index)),
-    ...Array.from({ length: waitingLabs }, (_, index) => takeFaults(waiting, options.jobs + index)),
+    ...Array.from({ length: options.jobs }, (_, index) => runWorker(index)),
+    ...Array.from({ length: slowLabs }, (_, index) => runFaults(slowQueue, options.jobs + index)),
   ]);
   return { faults: faults.filter((outcome) => outcome !== undefined), healthy };
 }
 
-async function inOwnLab(lab: LabOptions, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
+async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
-    await using own = await startLab(lab);
-    return await scoreFault(own, fault, options);
+    await using newLab = await startLab(lab);
+    return await scoreFault(newLab, fault, options);
   } catch (error) {
     return notTried(fault, error);
   }
 }
 
-async function inLab(standing: StandingLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
+async function scoreInReusedLab(reusableLab: StandingLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
-    const outcome = await scoreFault(await standing.get(), fault, options);
-    if (!outcome.healed) await standing.drop();
+    const outcome = await scoreFault(await reusableLab.get(), fault, options);
+    if (!outcome.healed) await reusableLab.drop();
     return outcome;
   } catch (error) {
-    await standing.drop();
+    await reusableLab.drop();
     return notTried(fault, error);
   }
 }

@@ -9,7 +9,7 @@ import { judgeFault } from './judge-fault.js';
 import { keepFault } from './kept-faults.js';
 import type { ScoreOptions } from './plan.js';
 
-const NOTHING = {
+const MISSED = {
   inForce: false,
   detected: false,
   culprit: false,
@@ -25,10 +25,10 @@ const NOTHING = {
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** A fault that could not be tried at all. */
+/** Returns the outcome of a fault case that could not be run. */
 export const notTried = (fault: FaultCase, error: unknown): FaultOutcome => ({
   ...fault,
-  ...NOTHING,
+  ...MISSED,
   failed: messageOf(error),
   seconds: 0,
 });
@@ -36,9 +36,9 @@ export const notTried = (fault: FaultCase, error: unknown): FaultOutcome => ({
 /**
  * Injects a fault into a running lab, runs the diagnosis, compares it with what is expected, and reverts the fault. Never rejects.
  *
- * @param records the folder that keeps the run record; left out: none is kept
- * @param otherClients requests a second that they send during the diagnosis
- * @param completions the budget of the diagnosis; left out: none
+ * @param records the folder for the run record; by default none is written
+ * @param otherClients background traffic during the diagnosis, in requests per second
+ * @param completions the most chat completions that the diagnosis may request; by default there is no limit
  */
 export async function scoreFault(
   lab: Lab,
@@ -46,15 +46,13 @@ export async function scoreFault(
   { records, otherClients = 0, completions }: Partial<Pick<ScoreOptions, 'records' | 'otherClients' | 'completions'>> = {},
 ): Promise<FaultOutcome> {
   const { id, place: target, seed, size } = fault;
-  const since = performance.now();
-  const seconds = (): number => Math.round((performance.now() - since) / 100) / 10;
-  const targeted = findFault({ id, ...(target === '' ? {} : { place: target }) }, lab.spec).fault.on(
-    lab,
-    target,
-    seed === undefined ? undefined : seededRandom(seed),
-  );
-  const of = { id, place: target, ...omitUndefined({ size }) };
-  let outcome: FaultOutcome = { ...of, ...NOTHING, drawn: targeted.drawn, failed: null, seconds: 0 };
+  const startedAt = performance.now();
+  const seconds = (): number => Math.round((performance.now() - startedAt) / 100) / 10;
+  const definition = findFault({ id, ...(target === '' ? {} : { place: target }) }, lab.spec).fault;
+  const random = seed === undefined ? undefined : seededRandom(seed);
+  const targeted = definition.on(lab, target, random);
+  const faultCase = { id, place: target, ...omitUndefined({ size }) };
+  let outcome: FaultOutcome = { ...faultCase, ...MISSED, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
     await withFaults([targeted], async () => {
       const record = records === undefined ? undefined : await keepFault(records, fault, targeted.expected);

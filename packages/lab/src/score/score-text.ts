@@ -3,39 +3,54 @@ import Table from 'cli-table3';
 import { caseName, type FaultOutcome, type HealthyOutcome, isQuiet, isRight } from './case.js';
 import type { Score } from './run-score.js';
 
-const HEAD = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
+const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
 
 function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   const style = styleOf(color);
-  const yes = (is: boolean): string => (is ? style.green('yes') : style.red('NO'));
-  const table = new Table({ head: HEAD, style: { head: [], border: [], compact: true } });
-  for (const one of faults) {
-    const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame, seconds } = one;
-    const blame = falseBlame === 0 ? '0' : style.red(String(falseBlame));
-    const mark = isRight(one) ? style.green('✓') : style.red('✗');
-    table.push([mark, id, target || '-', yes(inForce), yes(detected), yes(culprit), yes(layer), yes(fix), blame, seconds.toFixed(1)]);
+  const yesOrNo = (value: boolean): string => (value ? style.green('yes') : style.red('NO'));
+  const table = new Table({ head: TABLE_HEADER, style: { head: [], border: [], compact: true } });
+  for (const outcome of faults) {
+    const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame, seconds } = outcome;
+    const falsePositives = falseBlame === 0 ? '0' : style.red(String(falseBlame));
+    const mark = isRight(outcome) ? style.green('✓') : style.red('✗');
+    table.push([
+      mark,
+      id,
+      target || '-',
+      yesOrNo(inForce),
+      yesOrNo(detected),
+      yesOrNo(culprit),
+      yesOrNo(layer),
+      yesOrNo(fix),
+      falsePositives,
+      seconds.toFixed(1),
+    ]);
   }
   return table.toString();
 }
 
 function missText(outcome: FaultOutcome): readonly string[] {
   const { failed, found, healed: reverted, symptom, exitCode } = outcome;
-  const more = [symptom ? '' : 'another symptom', exitCode ? '' : 'another exit code', reverted ? '' : 'still in force after the revert'];
-  const why = failed ?? [`found: ${found.join('; ') || 'nothing'}`, ...more.filter((text) => text !== '')].join(' | ');
+  const problems = [
+    symptom ? '' : 'another symptom',
+    exitCode ? '' : 'another exit code',
+    reverted ? '' : 'still in force after the revert',
+  ];
+  const why = failed ?? [`found: ${found.join('; ') || 'nothing'}`, ...problems.filter((text) => text !== '')].join(' | ');
   return [`  ✗ ${caseName(outcome)}  ${why}`];
 }
 
-function sizes({ options: { nodes, contract, identities, routes } }: HealthyOutcome): string {
+function describeLab({ options: { nodes, contract, identities, routes } }: HealthyOutcome): string {
   return `${contract}, ${nodes} nodes, identities ${identities.join(' ')}, routes ${routes.join(' ')}`;
 }
 
 const alarmText = (outcome: HealthyOutcome): readonly string[] => [
-  `  ✗ ${sizes(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`,
+  `  ✗ ${describeLab(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`,
 ];
 
-const share = (count: number, of: number): string => `${count} of ${of}`;
+const share = (count: number, total: number): string => `${count} of ${total}`;
 
-/** The counts a person asks for first. */
+/** Sums up the outcomes of a score. */
 export function totals({ faults, healthy }: Score) {
   return {
     faults: faults.length,
@@ -53,24 +68,24 @@ export function totals({ faults, healthy }: Score) {
   };
 }
 
-/** The matrix, every miss with what was seen instead, and the counts. */
+/** Formats the output of `aisbf-check score`: a table of the faults, each miss with what was found instead, and the totals. */
 export function scoreText(score: Score, color: boolean): string {
   const { faults, healthy } = score;
-  const all = totals(score);
-  const of = all.faults;
+  const sums = totals(score);
+  const faultCount = sums.faults;
   const misses = faults.filter((one) => !isRight(one)).flatMap(missText);
   const alarms = healthy.filter((one) => !isQuiet(one)).flatMap(alarmText);
   const lines = [
-    ...(of === 0 ? [] : [faultTable(faults, color)]),
+    ...(faultCount === 0 ? [] : [faultTable(faults, color)]),
     ...(misses.length === 0 ? [] : ['', 'Misses:', ...misses]),
     ...(alarms.length === 0 ? [] : ['', 'Healthy labs that were not quiet:', ...alarms]),
     '',
-    ...(of === 0
+    ...(faultCount === 0
       ? []
       : [
-          `faults: ${share(all.right, of)} right; in force ${all.inForce}, detected ${all.detected}, culprit ${all.culprit}, layer ${all.layer}, fix ${all.fix}; false positives ${all.falseBlame}`,
+          `faults: ${share(sums.right, faultCount)} right; in force ${sums.inForce}, detected ${sums.detected}, culprit ${sums.culprit}, layer ${sums.layer}, fix ${sums.fix}; false positives ${sums.falseBlame}`,
         ]),
-    ...(all.healthy === 0 ? [] : [`healthy labs: ${share(all.quiet, all.healthy)} quiet; false alarms ${all.falseAlarms}`]),
+    ...(sums.healthy === 0 ? [] : [`healthy labs: ${share(sums.quiet, sums.healthy)} quiet; false alarms ${sums.falseAlarms}`]),
   ];
   return `${lines.join('\n')}\n`;
 }

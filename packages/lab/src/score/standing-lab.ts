@@ -3,7 +3,7 @@ import type { LabOptions } from '../lab-options.js';
 import { proveReady } from '../ready.js';
 import { startLab } from '../start-lab.js';
 
-/** A lab that is kept between faults, and made anew where one of them left it unfit for the next. */
+/** A lab that is reused for many faults. It is replaced when a fault leaves it unhealthy. */
 export class StandingLab implements AsyncDisposable {
   readonly options: LabOptions;
   #lab: Lab | undefined;
@@ -13,12 +13,12 @@ export class StandingLab implements AsyncDisposable {
   }
 
   async get(): Promise<Lab> {
-    if (this.#lab !== undefined && !(await isSound(this.#lab))) await this.drop();
+    if (this.#lab !== undefined && !(await isHealthy(this.#lab))) await this.drop();
     this.#lab ??= await startLab(this.options);
     return this.#lab;
   }
 
-  /** The next one is a new lab. */
+  /** Stops the lab, so that the next {@link get} starts a new one. */
   async drop(): Promise<void> {
     const lab = this.#lab;
     this.#lab = undefined;
@@ -30,7 +30,7 @@ export class StandingLab implements AsyncDisposable {
   }
 }
 
-async function isSound(lab: Lab): Promise<boolean> {
+async function isHealthy(lab: Lab): Promise<boolean> {
   try {
     await Promise.all([...lab.nodes, lab.staging].map((node) => proveReady(lab, node)));
     return true;

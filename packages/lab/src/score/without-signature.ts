@@ -2,47 +2,57 @@ import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-chec
 import { type JudgedComponent, judgeComponent } from './judge-component.js';
 import { type KeptFault, keptFaults } from './kept-faults.js';
 
-/** What is found of a fault when rules are missing: as if nobody had foreseen it. */
+/** The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates. */
 export interface UnforeseenOutcome extends JudgedComponent {
   readonly id: string;
   readonly place: string;
-  /** The rules that were switched off; `all` of them, or those that may name this fault's finding. */
+  /** Which rules were disabled: `all`, or the fault's `own` (those that can produce its finding). */
   readonly without: 'own' | 'all';
   readonly rules: readonly string[];
   readonly found: readonly string[];
 }
 
-const findingsOf = ({ record }: KeptFault, rules: readonly Rule[]) =>
+const assessWith = ({ record }: KeptFault, rules: readonly Rule[]) =>
   assess(record, allChecks, { now: new Date(record.started.at), rules });
 
-/** The findings that name this fault when no rule is missing: those with the right component, else all. */
-function usualOf(findings: readonly Finding[], { expected }: KeptFault): readonly Finding[] {
+/** Picks the findings that belong to this fault: those that name the right component, or all if none does. */
+function findingsOfFault(findings: readonly Finding[], { expected }: KeptFault): readonly Finding[] {
   const right = findings.filter((finding) => judgeComponent([finding], expected).named);
   return right.length > 0 ? right : findings;
 }
 
-/** Diagnoses stored faults without the rules that know them. Each rule counts as knowing every finding that it claims in any of the records. */
+/**
+ * Diagnoses stored faults without the rules that recognise them (their "signature"). The first pass learns which findings each rule
+ * proposes in any record. The second diagnoses each fault without those rules, and then without any rule.
+ */
 export async function* scoreWithoutSignature(folder: string): AsyncIterable<UnforeseenOutcome> {
-  const claims = new Map(allRules.map((rule) => [rule, new Set<string>()]));
-  const usual = new Map<string, readonly string[]>();
+  const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
+  const findingIdsByFault = new Map<string, readonly string[]>();
   const nameOf = ({ id, place: target }: KeptFault): string => `${id}:${target}`;
   for await (const fault of keptFaults(folder)) {
-    const { view, document } = findingsOf(fault, allRules);
-    for (const [rule, ids] of claims) for (const { finding } of rule.propose(view)) ids.add(finding.id);
-    usual.set(
+    const { view, document } = assessWith(fault, allRules);
+    for (const [rule, ids] of findingIdsByRule) for (const { finding } of rule.propose(view)) ids.add(finding.id);
+    findingIdsByFault.set(
       nameOf(fault),
-      usualOf(document.findings, fault).map(({ id }) => id),
+      findingsOfFault(document.findings, fault).map(({ id }) => id),
     );
   }
   for await (const fault of keptFaults(folder)) {
-    const ids = usual.get(nameOf(fault)) ?? [];
-    const own = allRules.filter((rule) => ids.some((id) => claims.get(rule)?.has(id)));
-    const rest = { own: allRules.filter((rule) => !own.includes(rule)), all: [] };
+    const ids = findingIdsByFault.get(nameOf(fault)) ?? [];
+    const ownRules = allRules.filter((rule) => ids.some((id) => findingIdsByRule.get(rule)?.has(id)));
+    const enabledRules = { own: allRules.filter((rule) => !ownRules.includes(rule)), all: [] };
     for (const without of ['own', 'all'] as const) {
-      const { findings } = findingsOf(fault, rest[without]).document;
+      const { findings } = assessWith(fault, enabledRules[without]).document;
       const { id, place: target, expected } = fault;
-      const off = (without === 'all' ? allRules : own).map((rule) => rule.id);
-      yield { id, place: target, without, rules: off, ...judgeComponent(findings, expected), found: findings.map(({ title }) => title) };
+      const disabledRuleIds = (without === 'all' ? allRules : ownRules).map((rule) => rule.id);
+      yield {
+        id,
+        place: target,
+        without,
+        rules: disabledRuleIds,
+        ...judgeComponent(findings, expected),
+        found: findings.map(({ title }) => title),
+      };
     }
   }
 }

@@ -3,15 +3,15 @@ import type { LabSpec } from './spec.js';
 
 function shuffled<T>(items: readonly T[], random: () => number): T[] {
   return items
-    .map((item) => ({ item, at: random() }))
-    .sort((left, right) => left.at - right.at)
+    .map((item) => ({ item, rank: random() }))
+    .sort((left, right) => left.rank - right.rank)
     .map(({ item }) => item);
 }
 
 const SYLLABLES = ['ba', 'ce', 'di', 'fo', 'gu', 'ha', 'je', 'ki', 'lo', 'mu', 'na', 'pe', 'ri', 'so', 'tu', 'va', 'we', 'xi', 'zo'];
 
-/** A fresh name at each call; begins with a letter that has a capital, so that a username can be spelt in another way. */
-function namer(random: () => number): () => string {
+/** Creates a generator of unique names. Each begins with a letter, so that a fault can change the case of a username. */
+function createNameGenerator(random: () => number): () => string {
   const used = new Set<string>();
   return () => {
     for (;;) {
@@ -24,19 +24,18 @@ function namer(random: () => number): () => string {
 }
 
 /**
- * The same lab under other names and in another order: nodes, identities (their usernames too) and routes. Canonical ids stay, so faults
- * are placed as before.
+ * Gives a lab's nodes, identities, usernames and routes random names and a random order. Their ids stay, so faults keep their targets.
  */
 export function disguise(spec: LabSpec, seed: number): LabSpec {
   const random = seededRandom(seed);
-  const name = namer(random);
+  const nextName = createNameGenerator(random);
   return {
     ...spec,
-    nodes: spec.nodes.map((node) => ({ ...node, name: name() })),
+    nodes: spec.nodes.map((node) => ({ ...node, name: nextName() })),
     identities: spec.identities.map((identity) =>
-      identity.username === undefined ? { ...identity, name: name() } : { ...identity, name: name(), username: name() },
+      identity.username === undefined ? { ...identity, name: nextName() } : { ...identity, name: nextName(), username: nextName() },
     ),
-    routes: spec.routes.map((route) => ({ ...route, name: name(), identities: shuffled(route.identities, random) })),
+    routes: spec.routes.map((route) => ({ ...route, name: nextName(), identities: shuffled(route.identities, random) })),
     order: {
       nodes: shuffled(spec.nodes, random).map(({ id }) => id),
       identities: shuffled(spec.identities, random).map(({ id }) => id),

@@ -29,7 +29,7 @@ const identity = z.strictObject({
   own: provider.exactOptional(),
 });
 
-/** A {@link LabSpec} as a file holds it. */
+/** Validates a {@link LabSpec} (the description of a lab's cluster) that was read from a file. */
 export const labSpecSchema: z.ZodType<LabSpec> = z.strictObject({
   cluster: z.string(),
   contract: z.enum(['aisbf-0.99', 'playbook']),

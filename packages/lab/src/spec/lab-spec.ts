@@ -13,12 +13,12 @@ import type {
 } from './spec.js';
 
 const MODEL = 'chat-model';
-/** Nodes of production have one address each, 127.0.1.1 to 127.0.1.100. */
+/** Each production node has its own address, from 127.0.1.1 to 127.0.1.100. */
 export const MAX_NODES = 100;
-const APPS: readonly string[] = ['ops', 'admin'];
+const APP_IDENTITIES: readonly string[] = ['ops', 'admin'];
 
-function node(id: string, environment: EnvironmentName, target: number): SpecNode {
-  return { id, name: id, environment, host: `127.0.1.${target}` };
+function node(id: string, environment: EnvironmentName, lastOctet: number): SpecNode {
+  return { id, name: id, environment, host: `127.0.1.${lastOctet}` };
 }
 
 function provider(id: string, type: SpecProvider['type'], path = ''): SpecProvider {
@@ -43,7 +43,7 @@ function route(id: string, model: string, identities: readonly string[]): SpecRo
   return { id, name: id, model, identities };
 }
 
-/** Every app route crosses two providers and no two cross the same two, so that a provider and a route can be told apart. */
+/** Each application route uses a different pair of providers, so that a failing provider can be distinguished from a failing route. */
 const PROVIDERS = [provider('alpha', 'ollama'), provider('beta', 'kilo', '/v1'), provider('gamma', 'ollama')];
 
 const ROTATIONS = [
@@ -68,26 +68,26 @@ const IDENTITIES: readonly SpecIdentity[] = [
 ];
 
 const ROUTES: readonly SpecRoute[] = [
-  route('chat-default', 'autoselect:chat-default', APPS),
-  route('support-private', 'rotation:support-private-rotation', APPS),
-  route('coding-default', 'autoselect:coding-default', APPS),
-  ...PROVIDERS.map(({ id, model }) => route(`direct-${id}`, `${id}/${model}`, APPS)),
+  route('chat-default', 'autoselect:chat-default', APP_IDENTITIES),
+  route('support-private', 'rotation:support-private-rotation', APP_IDENTITIES),
+  route('coding-default', 'autoselect:coding-default', APP_IDENTITIES),
+  ...PROVIDERS.map(({ id, model }) => route(`direct-${id}`, `${id}/${model}`, APP_IDENTITIES)),
   route('alice-own', 'user-provider:alice-home', ['alice']),
   route('bob-own', 'user-provider:bob-home', ['bob']),
 ];
 
 export interface SpecOptions {
-  /** Nodes of production, 1 to {@link MAX_NODES}. */
+  /** The number of production nodes, from 1 to {@link MAX_NODES}. */
   readonly nodes: number;
-  /** Default `aisbf-0.99`. */
+  /** The default is `aisbf-0.99`. */
   readonly contract?: LabContract;
-  /** Default 4000; more for released nodes. A released node's first call of a provider loads a library, which takes seconds on a busy machine. */
+  /** The default is 4000. Released nodes need more: their first call to a provider loads a library, which takes seconds on a busy machine. */
   readonly maxLatencyMs?: number;
-  /** Default: the one that `releases/` marks. */
+  /** The default is the release marked in `releases/`. */
   readonly release?: string;
 }
 
-/** The lab's own cluster, the one `docs/faults.md` describes. Healthy on released nodes as they are. */
+/** Returns the default lab cluster, which `docs/faults.md` describes. It is healthy on unmodified released nodes too. */
 export function labSpec({ nodes, contract = 'aisbf-0.99', release = DEFAULT_RELEASE, maxLatencyMs = 4000 }: SpecOptions): LabSpec {
   return {
     cluster: 'example',

@@ -3,36 +3,36 @@ import { LabUsageError } from '../errors.js';
 import type { LabSpec } from './spec.js';
 
 export interface Narrowing {
-  /** Canonical ids; left out: all. */
+  /** The ids to keep. If a list is omitted, all of its kind are kept. */
   readonly identities?: readonly string[];
   readonly routes?: readonly string[];
 }
 
-function demandKnown(kind: string, wanted: readonly string[] | undefined, known: readonly string[]): void {
-  const strange = wanted?.find((id) => !known.includes(id));
-  if (strange === undefined) return;
+function assertKnownIds(kind: string, wanted: readonly string[] | undefined, known: readonly string[]): void {
+  const unknownId = wanted?.find((id) => !known.includes(id));
+  if (unknownId === undefined) return;
   throw new LabUsageError(
-    `Failed to plan a lab with the ${kind} ${strange}: there is none. Did you mean ${closest(strange, [...known])}? Please take some of: ${known.join(', ')}.`,
+    `Failed to plan a lab with the ${kind} ${unknownId}: there is none. Did you mean ${closest(unknownId, [...known])}? Please take some of: ${known.join(', ')}.`,
   );
 }
 
 /**
- * The same cluster with some of its identities and routes; a route keeps the identities that are left, and goes where none is.
- * @throws LabUsageError for one that is not there, or where nothing is left
+ * Reduces a lab's cluster to some of its identities and routes. A route is dropped if none of its identities remains.
+ * @throws LabUsageError for an unknown id, or if no route remains
  */
 export function narrow(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
   // A user's cluster file may have specs and no route.
   if (identities === undefined && routes === undefined) return spec;
   const ids = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
-  demandKnown('identity', identities, ids(spec.identities));
-  demandKnown('route', routes, ids(spec.routes));
-  const kept = spec.identities.filter(({ id }) => identities?.includes(id) ?? true);
-  const left = spec.routes
+  assertKnownIds('identity', identities, ids(spec.identities));
+  assertKnownIds('route', routes, ids(spec.routes));
+  const keptIdentities = spec.identities.filter(({ id }) => identities?.includes(id) ?? true);
+  const keptRoutes = spec.routes
     .filter(({ id }) => routes?.includes(id) ?? true)
-    .map((route) => ({ ...route, identities: route.identities.filter((id) => ids(kept).includes(id)) }))
+    .map((route) => ({ ...route, identities: route.identities.filter((id) => ids(keptIdentities).includes(id)) }))
     .filter((route) => route.identities.length > 0);
-  if (kept.length === 0 || left.length === 0) {
+  if (keptIdentities.length === 0 || keptRoutes.length === 0) {
     throw new LabUsageError('Failed to plan the lab: no route is left that an identity of it uses. Please name more of both.');
   }
-  return { ...spec, identities: kept, routes: left };
+  return { ...spec, identities: keptIdentities, routes: keptRoutes };
 }

@@ -5,7 +5,7 @@ import { labSpec } from './lab-spec.js';
 
 const spec = labSpec({ nodes: 3 });
 
-describe("the lab's own cluster", () => {
+describe('the default lab cluster', () => {
   it('gives every rotation two members of different providers with different priorities', () => {
     for (const { members } of spec.rotations) {
       expect(new Set(members.map(({ provider }) => provider)).size).toBe(2);
@@ -27,7 +27,7 @@ describe("the lab's own cluster", () => {
     for (const { selectionModel } of spec.autoselects) expect(ollama).toContain(selectionModel.split('/')[0]);
   });
 
-  it('crosses other providers on every app route', () => {
+  it('uses a different pair of providers on every app route', () => {
     const providersOf = (rotation: string) =>
       spec.rotations.find(({ id }) => id === rotation)?.members.map(({ provider }) => provider) ?? [];
     const crossed = [
@@ -37,12 +37,12 @@ describe("the lab's own cluster", () => {
     expect(new Set(crossed).size).toBe(crossed.length);
   });
 
-  it('lets two identities use every app and direct route, and the harness none', () => {
+  it('lets two identities use every app and direct route, and the test user none', () => {
     for (const route of spec.routes.filter(({ id }) => !id.endsWith('-own'))) expect(route.identities).toEqual(['ops', 'admin']);
     expect(spec.routes.flatMap(({ identities }) => identities)).not.toContain('probe');
   });
 
-  it("keeps the users' own providers apart by id and by host", () => {
+  it("gives each user's provider a unique id and host", () => {
     const own = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own]));
     expect(own.length).toBe(3);
     expect(new Set(own.map(({ id }) => id)).size).toBe(own.length);
@@ -50,8 +50,8 @@ describe("the lab's own cluster", () => {
   });
 });
 
-describe('a disguise', () => {
-  it('is fixed by its seed', () => {
+describe('a cluster with random names', () => {
+  it('is determined by its seed', () => {
     expect(disguise(spec, 7)).toEqual(disguise(spec, 7));
     expect(disguise(spec, 7)).not.toEqual(disguise(spec, 8));
   });
@@ -69,7 +69,7 @@ describe('a disguise', () => {
 });
 
 describe('a narrowed cluster', () => {
-  it('keeps the routes of the identities that are left, with these alone', () => {
+  it('keeps only the remaining identities and their routes', () => {
     const { identities, routes } = specFor({ nodes: 2, identities: ['ops', 'alice'] });
     expect(identities.map(({ id }) => id)).toEqual(['ops', 'alice']);
     expect(routes.map(({ id }) => id)).not.toContain('bob-own');
@@ -81,7 +81,7 @@ describe('a narrowed cluster', () => {
     [{ routes: ['chat-defalt'] }, /Did you mean chat-default\?/],
     [{ identities: ['probe'] }, /no route is left/],
     [{ identities: ['alice'], routes: ['bob-own'] }, /no route is left/],
-  ])('%o is refused', (options, message) => {
+  ])('rejects %o', (options, message) => {
     expect(() => specFor(options)).toThrow(message);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * What the lab's cluster is, as plain data: no port, no process, no secret. `id` is the canonical name by which faults are placed, `name`
- * is what the cluster file calls the same thing; they differ only in a disguised lab.
+ * Describes a lab's cluster as plain data, without ports, processes or secrets. Fault targets use an item's `id`, and the cluster file
+ * uses its `name`. They differ only in a lab with random names.
  */
 import type { LabContract } from '../lab-options.js';
 
@@ -10,16 +10,16 @@ export interface SpecNode {
   readonly id: string;
   readonly name: string;
   readonly environment: EnvironmentName;
-  /** The node's wires dial out from this address, so that MySQL and Redis can tell nodes apart. */
+  /** The source address of the node's connections, by which MySQL and Redis identify it. */
   readonly host: string;
 }
 
 export interface SpecEnvironment {
-  /** As the cluster file calls it. */
+  /** The environment's name in the cluster file. */
   readonly name: string;
-  /** Schema on the one MySQL server. */
+  /** The environment's schema on the shared MySQL server. */
   readonly schema: string;
-  /** MySQL account of its nodes, granted that schema only. */
+  /** The MySQL account of its nodes, which can access only that schema. */
   readonly account: string;
   readonly cachePrefix: string;
   readonly responsePrefix: string;
@@ -28,7 +28,7 @@ export interface SpecEnvironment {
 export interface SpecProvider {
   readonly id: string;
   readonly type: 'ollama' | 'kilo';
-  /** The name nodes call; each node's egress proxy knows where it leads. */
+  /** The host name that nodes call. Each node's outbound proxy resolves it. */
   readonly host: string;
   readonly endpoint: string;
   readonly model: string;
@@ -39,7 +39,7 @@ export interface SpecProvider {
 export interface SpecMember {
   readonly provider: string;
   readonly model: string;
-  /** A priority on released nodes, not a share: the highest is asked, the others only when it fails. */
+  /** Released nodes treat it as a priority, not a share: they call the highest, and the others only if it fails. */
   readonly weight: number;
 }
 
@@ -50,9 +50,9 @@ export interface SpecRotation {
 
 export interface SpecAutoselect {
   readonly id: string;
-  /** `provider/model`. */
+  /** The model that makes the choice, as `provider/model`. */
   readonly selectionModel: string;
-  /** Rotation ids; the first is also the fallback. */
+  /** The ids of the rotations to choose from. The first is also the fallback. */
   readonly choices: readonly string[];
 }
 
@@ -60,22 +60,23 @@ export interface SpecIdentity {
   readonly id: string;
   readonly name: string;
   readonly kind: 'global' | 'user';
-  /** User identities only. */
+  /** Only user identities have one. */
   readonly username?: string;
   readonly role?: 'user' | 'admin';
-  /** Of its token; left out: `both`. */
+  /** The scope of the identity's token. The default is `both`. */
   readonly scope?: 'api' | 'mcp' | 'both';
+  /** Marks the dedicated test user. */
   readonly harness?: boolean;
-  /** The user's own provider, a row of the database. */
+  /** The user's private provider, which is stored in the database. */
   readonly own?: SpecProvider;
 }
 
 export interface SpecRoute {
   readonly id: string;
   readonly name: string;
-  /** As the cluster file writes it, e.g. `autoselect:chat-default`. */
+  /** The model as the cluster file writes it, such as `autoselect:chat-default`. */
   readonly model: string;
-  /** Canonical ids. */
+  /** The ids of the identities that use this route. */
   readonly identities: readonly string[];
 }
 
@@ -90,44 +91,45 @@ export interface LabSpec {
   readonly rotations: readonly SpecRotation[];
   readonly autoselects: readonly SpecAutoselect[];
   readonly identities: readonly SpecIdentity[];
-  /** A global token of staging's nodes. */
+  /** The identity that holds the staging node's global token. */
   readonly stagingIdentity: SpecIdentity;
   readonly routes: readonly SpecRoute[];
-  /** Seconds a response-cache entry lives, and the most the cluster file declares to be in order. */
+  /** The lifetime of a response-cache entry, in seconds. */
   readonly responseTtl: number;
+  /** The longest lifetime that the cluster file allows, in seconds. */
   readonly maxResponseTtl: number;
-  /** Milliseconds that the cluster file allows a route's answer. */
+  /** The latency limit that the cluster file sets for every route. */
   readonly maxLatencyMs: number;
-  /** The name of the dashboard's account in the nodes' own files; default `dashboard`. */
+  /** The username of the dashboard account in the nodes' configuration files. The default is `dashboard`. */
   readonly dashboardUsername?: string;
-  /** False: the nodes demand no token. */
+  /** If false, the nodes require no token. */
   readonly authentication?: false;
-  /** Order of the cluster file's lists, by canonical id; left out: as above. */
+  /** The order of the lists in the cluster file, as ids. By default it is the order of the lists above. */
   readonly order?: { readonly nodes: readonly string[]; readonly identities: readonly string[]; readonly routes: readonly string[] };
 }
 
-/** The provider of `spec` with that id. */
+/** Returns the provider with that id, or throws. */
 export function providerOf(spec: LabSpec, id: string): SpecProvider {
   const found = spec.providers.find((provider) => provider.id === id);
   if (found === undefined) throw new Error(`Failed to find the provider ${id}: the lab has none of that id. Please use one of its own.`);
   return found;
 }
 
-/** The identity of `spec` with that canonical id. */
+/** Returns the identity with that id, or throws. */
 export function identityOf(spec: LabSpec, id: string): SpecIdentity {
   const found = spec.identities.find((identity) => identity.id === id);
   if (found === undefined) throw new Error(`Failed to find the identity ${id}: the lab has none of that id. Please use one of its own.`);
   return found;
 }
 
-/** The route of `spec` with that canonical id. */
+/** Returns the route with that id, or throws. */
 export function routeOf(spec: LabSpec, id: string): SpecRoute {
   const found = spec.routes.find((route) => route.id === id);
   if (found === undefined) throw new Error(`Failed to find the route ${id}: the lab has none of that id. Please use one of its own.`);
   return found;
 }
 
-/** Production's or staging's node with that canonical id. */
+/** Returns the production or staging node with that id, or throws. */
 export function nodeOf(spec: LabSpec, id: string): SpecNode {
   const found = [...spec.nodes, spec.staging].find((node) => node.id === id);
   if (found === undefined) throw new Error(`Failed to find the node ${id}: the lab has none of that id. Please use one of its own.`);

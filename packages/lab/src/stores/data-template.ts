@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import type { MysqlProgram } from './mysql-program.js';
 
 /**
- * A data folder fresh from the installer, made once per user and server version and kept beside the labs' folders.
- * It is built under the lab's own folder and renamed, so that nobody ever sees half of one.
+ * Returns a freshly initialised MySQL data folder for labs to copy. It is cached beside the labs' folders, per user and server version.
+ * It is built inside the lab's folder and then renamed, so that no other process sees it half finished.
  */
 export async function dataTemplate(program: MysqlProgram, labDir: string): Promise<string> {
   const user = process.getuid?.() ?? 0;
@@ -23,18 +23,18 @@ export async function dataTemplate(program: MysqlProgram, labDir: string): Promi
     await rename(draft, cached);
     return cached;
   } catch {
-    // Somebody else was faster, or the name is taken by another user: our own draft serves as well.
+    // Another process was faster, or another user owns that name. In the second case this lab uses its own draft.
     return isFolderOf(user, cached) ? cached : draft;
   }
 }
 
 export async function copyTemplate(template: string, dataDir: string): Promise<void> {
-  // An earlier server of the same name may have left what this one would go on with, such as the replication it took part in.
+  // An earlier server of the same name may have left state, such as its replication settings, that this one would resume.
   await rm(dataDir, { recursive: true, force: true });
   await cp(template, dataDir, { recursive: true });
 }
 
-/** In a folder that all users may write to, the name alone proves nothing. */
+/** Checks the owner too, because any user can create a folder of that name in a shared temporary folder. */
 function isFolderOf(user: number, path: string): boolean {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   return stat?.isDirectory() === true && stat.uid === user;

@@ -1,12 +1,12 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Folders that servers are installed in, though a user's PATH may lack them. */
-const MORE_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/usr/local/sbin'] as const;
+/** Servers are often installed in these folders, which a user's PATH may lack. */
+const SERVER_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/usr/local/sbin'] as const;
 
-/** The path of an executable in PATH or where servers usually are. */
+/** Returns the path of an executable in PATH or in the usual server folders. */
 export function findBinary(name: string): string | undefined {
-  const folders = [...(process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== ''), ...MORE_FOLDERS];
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== ''), ...SERVER_FOLDERS];
   return folders.map((folder) => join(folder, name)).find(isExecutable);
 }
 

@@ -13,23 +13,25 @@ export type { Row, SqlParameter } from './row.js';
 
 export interface MariadbOptions {
   readonly name: string;
-  /** Default: a free one. */
+  /** The default is a free port. */
   readonly port?: number;
-  /** The path of the server; default: this machine's own. */
+  /** The path of the server program. By default the installed one is used. */
   readonly program?: string | undefined;
   /** Further arguments of the server. */
   readonly args?: readonly string[];
 }
 
+/** A running MariaDB or MySQL server of the lab. */
 export interface Mariadb {
   readonly endpoint: Endpoint;
-  /** Runs one statement as root; no rows where it gives none. */
+  /** Runs one statement as root and returns its rows, if any. */
   root(sql: string, params?: readonly SqlParameter[]): Promise<readonly Row[]>;
   /** Runs several statements as root. */
   script(sql: string): Promise<void>;
   stop(): Promise<void>;
-  /** The same port and the same data as before. */
+  /** Starts the stopped server again, with the same port and data. */
   start(): Promise<void>;
+  /** Suspends the server until {@link thaw} is called. */
   freeze(): void | Promise<void>;
   thaw(): void | Promise<void>;
 }
@@ -37,8 +39,8 @@ export interface Mariadb {
 const READY_TIMEOUT_MS = 30_000;
 
 /**
- * Starts a database server on loopback with a data folder of its own. Names are not resolved there: accounts are for `'%'`.
- * @throws saying what to install where there is no server, or with the server's last log lines
+ * Starts a database server on loopback with its own data folder. It does not resolve host names, so accounts must be created for `'%'`.
+ * @throws with what to install if no server program is found, or with the server's last log lines
  */
 export async function startMariadb(warden: Warden, options: MariadbOptions): Promise<Mariadb> {
   const { name } = options;
@@ -51,7 +53,7 @@ export async function startMariadb(warden: Warden, options: MariadbOptions): Pro
   await mkdir(join(folder, 'tmp'), { recursive: true });
   await copyTemplate(await dataTemplate(program, warden.dir), dataDir);
 
-  const { root, script, answers: responses } = queryAsRoot(name, () => ({ socketPath }));
+  const { root, script, answers: isUp } = queryAsRoot(name, () => ({ socketPath }));
   const startServer = () =>
     startChild({
       name,
@@ -74,7 +76,7 @@ export async function startMariadb(warden: Warden, options: MariadbOptions): Pro
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
       warden,
-      ready: responses,
+      ready: isUp,
       readyTimeoutMs: READY_TIMEOUT_MS,
     });
 

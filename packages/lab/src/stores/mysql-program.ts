@@ -1,24 +1,24 @@
 import { execa } from 'execa';
 import { findBinary } from './find-binary.js';
 
-/** The MySQL-like server that this machine has. */
+/** An installed MariaDB or MySQL server program. */
 export interface MysqlProgram {
   readonly server: string;
-  /** As the server says it, for example `10.11.19-MariaDB`. */
+  /** The version that the server reports, such as `10.11.19-MariaDB`. */
   readonly version: string;
-  /** Fills an empty data folder; the account root gets no password. */
+  /** Initialises an empty data folder. The root account gets no password. */
   initialise(dataDir: string, tmpDir: string): Promise<void>;
   readonly serverArgs: readonly string[];
 }
 
-/** Both refuse to run as root unless told so, and an ordinary user may not name another. */
+/** Both servers refuse to run as root without this option, and other users may not pass it. */
 const asUser = process.getuid?.() === 0 ? ['--user=root'] : [];
 const SMALL_LOG = '--innodb-log-file-size=8M';
 
 /**
- * Finds MariaDB, or MySQL where there is only that.
- * @param path a server to take instead
- * @throws saying what to install where neither is there
+ * Finds MariaDB, or else MySQL.
+ * @param path a server program to use instead
+ * @throws with what to install if neither is found
  */
 export async function findMysqlProgram(path?: string): Promise<MysqlProgram> {
   const server = path ?? findBinary('mariadbd') ?? findBinary('mysqld');

@@ -5,19 +5,19 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const QUERY_TIMEOUT_MS = 20_000;
 
 export interface MysqlRoot {
-  /** Runs one statement; no rows where it gives none. */
+  /** Runs one statement and returns its rows, if any. */
   root(sql: string, params?: readonly SqlParameter[]): Promise<readonly Row[]>;
   /** Runs several statements. */
   script(sql: string): Promise<void>;
-  /** True once it answers. */
+  /** Resolves with true if the server responds, and rejects otherwise. */
   answers(): Promise<boolean>;
 }
 
 /**
- * Asks a database server as root, each time on a connection of its own.
- * @param where its socket, or its address and root's password; asked each time, since a server may move
+ * Creates a client that queries a database server as root, with a new connection for each call.
+ * @param connectionOptions returns the socket, or the address and root's password; it is called each time, because a server's address may change
  */
-export function queryAsRoot(name: string, where: () => ConnectionOptions): MysqlRoot {
+export function queryAsRoot(name: string, connectionOptions: () => ConnectionOptions): MysqlRoot {
   const asRoot = async <T>(work: (connection: Connection) => Promise<T>): Promise<T> => {
     let connection: Connection | undefined;
     try {
@@ -25,16 +25,16 @@ export function queryAsRoot(name: string, where: () => ConnectionOptions): Mysql
         user: 'root',
         multipleStatements: true,
         connectTimeout: CONNECT_TIMEOUT_MS,
-        // MySQL 8 and later ask for it where there is no TLS.
+        // MySQL 8 and later need this on connections without TLS.
         allowPublicKeyRetrieval: true,
-        ...where(),
+        ...connectionOptions(),
       });
       return await work(connection);
     } catch (cause) {
       const why = cause instanceof Error ? cause.message : String(cause);
       throw new Error(`Failed to query MariaDB ${name}: ${why}. Please check that it runs, and the statement.`, { cause });
     } finally {
-      // Not end(): a frozen server would never say goodbye.
+      // end() would hang on a suspended server.
       connection?.destroy();
     }
   };

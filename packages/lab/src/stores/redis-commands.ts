@@ -4,16 +4,16 @@ import type { Endpoint } from '../net/endpoint.js';
 const CONNECT_TIMEOUT_MS = 2_000;
 const COMMAND_TIMEOUT_MS = 3_000;
 
-/** Runs one command on the database of that number. */
+/** Runs one command on the Redis database with that number. */
 export type RedisCommands = (database: number, ...args: string[]) => Promise<unknown>;
 
-/** Asks a Redis server, each time on a connection of its own. */
-export function sendRedis(name: string, where: () => Endpoint): RedisCommands {
+/** Creates a function that sends commands to a Redis server, with a new connection for each command. */
+export function sendRedis(name: string, getEndpoint: () => Endpoint): RedisCommands {
   return async (database, ...args) => {
     const [first, ...rest] = args;
     if (first === undefined) throw new Error('Failed to send a command to Redis: none given. Please name one.');
     const client = new Redis({
-      ...where(),
+      ...getEndpoint(),
       db: database,
       lazyConnect: true,
       enableReadyCheck: false,
@@ -22,7 +22,7 @@ export function sendRedis(name: string, where: () => Endpoint): RedisCommands {
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
     });
-    // The call itself is rejected with "Connection is closed." only; why it was closed comes by this event.
+    // The call rejects only with "Connection is closed.", and this event has the real cause.
     let closedBy: Error | undefined;
     client.on('error', (error) => {
       closedBy = error;

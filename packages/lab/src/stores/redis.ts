@@ -9,23 +9,25 @@ import { sendRedis } from './redis-commands.js';
 
 export interface RedisOptions {
   readonly name: string;
-  /** Default: a free one. */
+  /** The default is a free port. */
   readonly port?: number;
-  /** The path of the server; default: this machine's own. */
+  /** The path of the server program. By default the installed one is used. */
   readonly program?: string | undefined;
   /** Further arguments of the server. */
   readonly args?: readonly string[];
 }
 
+/** A running Redis or Valkey server of the lab. */
 export interface RedisServer {
   readonly endpoint: Endpoint;
   /** Runs one command on database 0, for example `command('SET', 'a', '1')`. */
   command(...args: string[]): Promise<unknown>;
-  /** The same on the database of that number. */
+  /** Runs one command on the database with that number. */
   commandIn(database: number, ...args: string[]): Promise<unknown>;
   stop(): Promise<void>;
-  /** The same port; the keys are gone. */
+  /** Starts the stopped server again on the same port, without its keys. */
   start(): Promise<void>;
+  /** Suspends the server until {@link thaw} is called. */
   freeze(): void | Promise<void>;
   thaw(): void | Promise<void>;
 }
@@ -34,7 +36,7 @@ const READY_TIMEOUT_MS = 15_000;
 
 /**
  * Starts a Redis server on loopback that keeps nothing on disk.
- * @throws saying what to install where there is no server, or with the server's last log lines
+ * @throws with what to install if no server program is found, or with the server's last log lines
  */
 export async function startRedis(warden: Warden, options: RedisOptions): Promise<RedisServer> {
   const { name } = options;
@@ -54,7 +56,7 @@ export async function startRedis(warden: Warden, options: RedisOptions): Promise
     startChild({
       name,
       command: program,
-      // Bound to loopback; protected mode would refuse what comes from 127.0.1.K, the nodes' own addresses.
+      // Protected mode would reject the nodes' addresses (127.0.1.N). The server still listens on loopback only.
       args: [
         '--port',
         String(port),

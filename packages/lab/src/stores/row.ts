@@ -1,4 +1,4 @@
-/** A row as the database gives it, by column name. */
+/** A result row of a SQL query, by column name. */
 export type Row = Readonly<Record<string, unknown>>;
 export type SqlParameter = string | number | boolean | null | Date;
 

@@ -20,23 +20,23 @@ import { fakeScript } from '../process/package-files.js';
 import type { Warden } from '../process/warden.js';
 import { ProviderSettings } from './provider-settings.js';
 
-/** The providers behind the nodes: one process, a port for each name. */
+/** The fake AI providers that the nodes call. They run in one process, each on its own port. */
 export interface Upstreams {
   readonly child: Child;
   endpoint(name: string): Endpoint;
   /** Makes a provider fail, hang or respond slowly, such as `behave('alpha', { kind: 'status', status: 500 })`. */
   behave(name: string, behaviour: Behaviour): Promise<void>;
-  /** The form of every provider's good responses. */
+  /** Sets the format of every provider's successful responses. */
   speak(dialect: Dialect): Promise<void>;
-  /** Says what providers answer: a text, JSON, a tool call or an embedding. The rules replace the earlier ones, and outlast {@link revert}. */
+  /** Sets what providers return: a text, JSON, a tool call or an embedding. The rules replace the earlier ones, and survive {@link revert}. */
   script(rules: readonly ScriptRule[]): Promise<void>;
-  /** What the provider answers when a node asks it to choose a model; null: the first model of the prompt's list. */
+  /** Sets the model that the provider picks for an autoselect. With null it picks the first one in the prompt's list. */
   select(name: string, modelId: string | null): Promise<void>;
-  /** Completions (and embeddings) asked for so far. */
+  /** Returns the number of completion and embedding requests that the provider has received. */
   count(name: string): Promise<number>;
-  /** All requests, listings of models too; the last 1000. */
+  /** Returns the provider's last 1000 requests, including model listings. */
   requests(name: string): Promise<readonly UpstreamRequest[]>;
-  /** All providers answer again, on the same ports. */
+  /** Makes all providers respond normally again, on the same ports. */
   revert(): Promise<void>;
   /** @deprecated Use {@link revert}. */
   heal(): Promise<void>;
@@ -62,11 +62,11 @@ export async function startUpstreams(warden: Warden, names: readonly string[]): 
     readyTimeoutMs: READY_TIMEOUT_MS,
   });
   const ports = portsSchema.parse(JSON.parse(await readFile(portsFile, 'utf8')));
-  const tell = (method: 'GET' | 'PUT' | 'POST', path: string, body?: object) => sendControl(ports.control, method, path, body);
+  const control = (method: 'GET' | 'PUT' | 'POST', path: string, body?: object) => sendControl(ports.control, method, path, body);
   const report = async (name: string): Promise<ProviderReport> =>
-    providerReportSchema.parse(JSON.parse(await tell('GET', `/providers/${name}`)));
+    providerReportSchema.parse(JSON.parse(await control('GET', `/providers/${name}`)));
 
-  const settings = new ProviderSettings(tell);
+  const settings = new ProviderSettings(control);
   const revert = (): Promise<void> => settings.revertBehaviours();
 
   return {
@@ -99,7 +99,7 @@ async function sendControl(port: number, method: 'GET' | 'PUT' | 'POST', path: s
   const text = await response.body.text();
   if (response.statusCode >= 300) {
     throw new Error(
-      `Failed to steer the providers: ${method} ${path} gave ${response.statusCode}: ${text}. Please check the provider's name and the behaviour.`,
+      `Failed to control the providers: ${method} ${path} returned ${response.statusCode}: ${text}. Please check the provider's name and the behaviour.`,
     );
   }
   return text;

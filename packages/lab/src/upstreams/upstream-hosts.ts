@@ -2,22 +2,25 @@ import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import type { Upstreams } from './start-upstreams.js';
 
-/** The one upstream behind all of staging's providers, so that trouble with production's is not staging's. */
+/** One fake provider serves all of staging, so that faults of the production providers do not affect it. */
 const STAGING_UPSTREAM = 'staging';
 
-/** Name of every upstream of the lab. */
+/** Returns the name of every fake provider that the lab runs. */
 export function upstreamNames(spec: LabSpec): readonly string[] {
-  const own = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own.id]));
-  return [...new Set([...spec.providers.map(({ id }) => id), ...own, STAGING_UPSTREAM])];
+  const userProviderIds = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own.id]));
+  return [...new Set([...spec.providers.map(({ id }) => id), ...userProviderIds, STAGING_UPSTREAM])];
 }
 
-/** Where each provider's name leads for the nodes of that environment. */
+/** Maps each provider's host name to the fake provider that this node should reach under it. */
 export function hostsOf(
   node: SpecNode,
   { spec, upstreams }: { readonly spec: LabSpec; readonly upstreams: Upstreams },
 ): Readonly<Record<string, Endpoint>> {
-  const own = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own]));
+  const userProviders = spec.identities.flatMap((identity) => (identity.own === undefined ? [] : [identity.own]));
   return Object.fromEntries(
-    [...spec.providers, ...own].map(({ id, host }) => [host, upstreams.endpoint(node.environment === 'staging' ? STAGING_UPSTREAM : id)]),
+    [...spec.providers, ...userProviders].map(({ id, host }) => [
+      host,
+      upstreams.endpoint(node.environment === 'staging' ? STAGING_UPSTREAM : id),
+    ]),
   );
 }

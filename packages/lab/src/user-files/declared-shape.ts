@@ -8,7 +8,7 @@ import { MAX_NODES } from '../spec/lab-spec.js';
 import type { SpecAutoselect, SpecProvider, SpecRotation } from '../spec/spec.js';
 import { type ModelCall, specCalls } from './spec-calls.js';
 
-/** Nodes pass tools and streams on to this type. */
+/** Nodes forward tools and streams to providers of this type. */
 const PROVIDER_TYPE = 'kilo';
 const DEFAULT_PROVIDERS = ['alpha', 'beta'];
 const DEFAULT_MODEL = 'chat-model';
@@ -17,7 +17,7 @@ const SPARE_AUTOSELECT = 'autoselect:unused';
 const isChat = ({ messages }: ModelCall): boolean => messages.length > 0;
 const isGlobalModel = (model: string): boolean => parseModel(model)?.kind.startsWith('user-') === false;
 
-/** The providers that every `servedBy` of these calls accepts. Specs that contradict each other get those of the first. */
+/** Returns the providers that every `servedBy` assertion of these calls accepts. If the assertions conflict, the first one wins. */
 function acceptedProviders(calls: readonly ModelCall[]): readonly string[] {
   const lists = calls.flatMap(({ expect }) => expect.flatMap((assertion) => (assertion.kind === 'servedBy' ? [assertion.providers] : [])));
   const [first = []] = lists;
@@ -25,7 +25,7 @@ function acceptedProviders(calls: readonly ModelCall[]): readonly string[] {
   return common.length > 0 ? common : first;
 }
 
-/** The routes of that kind that have a `servedBy`, each with the providers that it accepts. */
+/** Returns the routes of that kind that have a `servedBy` assertion, each with the providers that it accepts. */
 function restrictedRoutes(kind: 'rotation' | 'autoselect', calls: readonly ModelCall[]): readonly (readonly [string, readonly string[]])[] {
   const ofKind = calls.filter(({ model }) => parseModel(model)?.kind === kind);
   return Object.entries(groupBy(ofKind, ({ model }) => parseModel(model)?.id ?? ''))
@@ -33,7 +33,7 @@ function restrictedRoutes(kind: 'rotation' | 'autoselect', calls: readonly Model
     .filter(([, providers]) => providers.length > 0);
 }
 
-/** What nodes would list if they met the specs. An autoselect with a `servedBy` gets a rotation of its own. */
+/** Returns what nodes would list if they satisfied the specs. An autoselect with a `servedBy` assertion gets its own rotation. */
 function listingsFor(calls: readonly ModelCall[], routes: readonly Route[]): RecordedListings {
   const autoselects = restrictedRoutes('autoselect', calls);
   const choiceOf = (autoselect: string): string => `${autoselect}-choice`;
@@ -48,7 +48,7 @@ function listingsFor(calls: readonly ModelCall[], routes: readonly Route[]): Rec
   };
 }
 
-/** Only administrators reach global routes, and a cluster file need not state roles. */
+/** Infers a user's role, which a cluster file need not state. Only administrators can call global routes. */
 function withRole(identity: Identity, { routes, identities }: Cluster, calls: readonly ModelCall[]): Identity {
   if (identity.kind === 'global') return identity;
   const tokens = identities.filter(({ username }) => username === identity.username);
@@ -74,14 +74,14 @@ function withAutoselect(routes: readonly Route[]): readonly Route[] {
   return [...routes, { id: SPARE_AUTOSELECT, model: SPARE_AUTOSELECT, identities: [], expect: { status: 200 } }];
 }
 
-/** The model that chooses sees the prompt too, so it must be one that `servedBy` accepts. */
+/** The model that makes an autoselect's choice sees the prompt too, so it must be one that `servedBy` accepts. */
 function withOwnSelector(autoselect: SpecAutoselect, rotations: readonly SpecRotation[]): SpecAutoselect {
   const member = rotations.find(({ id }) => id === autoselect.choices[0])?.members[0];
   return member === undefined ? autoselect : { ...autoselect, selectionModel: `${member.provider}/${member.model}` };
 }
 
 /**
- * The lab for a cluster file: its nodes, identities and routes, and the models that only its specs name.
+ * Derives a lab from a user's cluster file: its nodes, identities and routes, and the models that only its specs name.
  * @throws LabUsageError if it has more nodes than a lab can have
  */
 export function declaredShape(declared: Cluster): RecordedShape {

@@ -17,7 +17,7 @@ function argumentsMatching(matchers: Readonly<Record<string, Matcher>> = {}): Re
   return values;
 }
 
-function answerFor(assertion: Assertion): ScriptRule | undefined {
+function responseFor(assertion: Assertion): ScriptRule | undefined {
   if (assertion.kind === 'toolCall') return { toolCall: { name: assertion.name, arguments: argumentsMatching(assertion.arguments) } };
   if (assertion.kind === 'contentSchema') return { json: valueOfSchema(assertion.schema) };
   const value = 'matcher' in assertion ? valueMatching(assertion.matcher) : undefined;
@@ -26,7 +26,7 @@ function answerFor(assertion: Assertion): ScriptRule | undefined {
   return isEmbeddingSize && typeof value === 'number' ? { embedding: { size: value } } : undefined;
 }
 
-/** The longest part of the last message that has no variable. The checker's marker may stand before or after any message. */
+/** Returns the longest part of the last message that has no variable. The checker may add its marker before or after any message. */
 function promptOf(messages: readonly unknown[]): string {
   const { text } = readCompletion({ messages: messages.slice(-1) });
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';
@@ -35,19 +35,19 @@ function promptOf(messages: readonly unknown[]): string {
 function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[] {
   const target = parseModel(model);
   const when = { ...(target?.kind === 'provider' ? { provider: target.id, model: target.model } : {}), contains: promptOf(messages) };
-  return expect.flatMap((assertion) => answerFor(assertion) ?? []).map((answer) => ({ when, ...answer }));
+  return expect.flatMap((assertion) => responseFor(assertion) ?? []).map((response) => ({ when, ...response }));
 }
 
-/** A script with the answers that specs and routes expect, as far as their expectations name one. */
+/** Builds a script for the fake providers that returns what the specs and routes expect, wherever an expectation implies a response. */
 export function expectedAnswers({ specs = [], routes }: Cluster): readonly ScriptRule[] {
-  const ofSpecs = specCalls(specs).flatMap((call) => (call.shouldSucceed ? rulesFor(call) : []));
-  const ofRoutes = routes.flatMap(({ expect: { prompt, content } }) => {
+  const specRules = specCalls(specs).flatMap((call) => (call.shouldSucceed ? rulesFor(call) : []));
+  const routeRules = routes.flatMap(({ expect: { prompt, content } }) => {
     const text = content === undefined ? undefined : textMatching(content);
     return prompt === undefined || text === undefined ? [] : [{ when: { contains: prompt }, text }];
   });
   // A prompt may be part of a longer one, whose rule must then come first.
   const promptLength = ({ when }: ScriptRule): number => when?.contains?.length ?? 0;
-  return [...ofSpecs, ...ofRoutes]
+  return [...specRules, ...routeRules]
     .filter((rule) => scriptSchema.safeParse([rule]).success)
     .toSorted((left, right) => promptLength(right) - promptLength(left));
 }

@@ -14,14 +14,14 @@ export interface UserFile extends ClusterWithoutSecrets {
   readonly path: string;
 }
 
-/** Keys without an address or a secret, which hold in a lab as they are written. */
+/** These keys contain no address or secret, so they are copied to the lab's file unchanged. */
 const KEPT_KEYS = ['authentication', 'consistency', 'limits', 'require', 'budget', 'waivers'];
 const FILE_NAME = 'aisbf-check.yaml';
-const OWN_CHECKS = 'checks';
+const CUSTOM_CHECKS_FOLDER = 'checks';
 
 const writtenSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
 
-/** A user logs in with the token as the password. Any other account is the one in the nodes' own files. */
+/** Maps the declared dashboard accounts to the lab. A user's password is their token, and any other account becomes the nodes' built-in one. */
 function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly ClusterAccount[] {
   return dashboards.map(({ id, username }) => {
     const user = spec.identities.find((identity) => identity.username === username);
@@ -29,16 +29,16 @@ function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly Clust
   });
 }
 
-/** The entry of `specs` with an absolute path, so that failures name the user's own files. */
+/** Makes the path in an entry of `specs` absolute, so that failures name the user's own files. */
 function absoluteEntry(entry: unknown, folder: string): unknown {
   if (typeof entry !== 'string' || isAbsolute(entry)) return entry;
   if (entry.startsWith('!')) return `!${absoluteEntry(entry.slice(1), folder)}`;
   const path = resolve(folder, entry.replaceAll('\\', '/'));
-  // The name of the folder is no part of a glob.
+  // The entry is a glob, so special characters in the folder's name are escaped.
   return existsSync(path) ? path : join(folder.replaceAll(/[*?()[\]{}]/g, '[$&]'), entry);
 }
 
-/** The user's file with the addresses and secrets of the lab. It is built from a list of keys, so no address of the user's can get into it. */
+/** Renders the user's file with the lab's addresses and secrets. It copies only listed keys, so no real address can get into it. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string {
   const { specs, ...keys } = writtenSchema.parse(written);
   const { identities, allow, convergence } = lab.internals.cluster.current();
@@ -56,16 +56,16 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserFile): string 
 }
 
 /**
- * Writes the cluster file with which the user's specs and own checks run in the lab. Links beside it lead to the user's own checks, and
- * to the files that specs in place may name.
+ * Writes the cluster file with which the user's specs and custom checks run in the lab. Symlinks beside it point to the user's checks, and
+ * to the files that inline specs may refer to.
  * @returns its path
  */
 export async function writeLabClusterFile(lab: Lab, userFile: UserFile): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
   const folder = await mkdtemp(join(lab.internals.warden.dir, 'cluster-'));
-  const hasSpecsInPlace = writtenSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
+  const hasInlineSpecs = writtenSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
   for (const name of await readdir(userFolder)) {
-    const isNeeded = name === OWN_CHECKS || (hasSpecsInPlace && name.toLowerCase() !== FILE_NAME);
+    const isNeeded = name === CUSTOM_CHECKS_FOLDER || (hasInlineSpecs && name.toLowerCase() !== FILE_NAME);
     if (isNeeded) await symlink(join(userFolder, name), join(folder, name));
   }
   const file = join(folder, FILE_NAME);

@@ -4,7 +4,7 @@ import type { Assertion } from './spec-calls.js';
 export type Matcher = Extract<Assertion, { kind: 'header' }>['matcher'];
 export type JsonValue = z.infer<ReturnType<typeof z.json>>;
 
-/** A text for a simple regular expression: its first alternatives, without anchors and repeats. Undefined if that does not match. */
+/** Builds a text that matches a simple regular expression, from its first alternatives. Returns undefined if the attempt does not match. */
 export function textMatching(pattern: string): string | undefined {
   const text = pattern
     .replaceAll(/\((?:\?:)?([^()|]*)[^()]*\)/g, '$1')
@@ -17,7 +17,7 @@ export function textMatching(pattern: string): string | undefined {
 
 const SAMPLE_OF_TYPE: Readonly<Record<string, JsonValue>> = { string: 'text', number: 1, integer: 1, boolean: true, array: [], object: {} };
 
-/** A value that the matcher names, if it names one. */
+/** Returns a sample value for a spec's matcher, if the matcher implies one. */
 export function valueMatching({ equals, oneOf, contains, matches, min, max, type }: Matcher): JsonValue | undefined {
   const value = equals ?? oneOf?.[0] ?? contains ?? (matches === undefined ? undefined : textMatching(matches)) ?? min ?? max;
   return z.json().optional().parse(value) ?? SAMPLE_OF_TYPE[type ?? ''];
@@ -39,7 +39,7 @@ const keywordsSchema = z.object({
   pattern: z.string().optional(),
 });
 
-/** A value for the common keywords of a JSON Schema. It follows no `$ref` and knows no `format`. */
+/** Builds a sample value from the common keywords of a JSON Schema. It ignores `$ref` and `format`. */
 export function valueOfSchema(schema: unknown): JsonValue {
   const keywords = keywordsSchema.safeParse(schema).data;
   if (keywords === undefined) return null;

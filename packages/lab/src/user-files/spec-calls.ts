@@ -7,7 +7,7 @@ export type Assertion = Step['expect'][number];
 
 /** A request for a model that a spec makes. */
 export interface ModelCall {
-  /** As it is written, in either grammar. */
+  /** The model's name as the spec writes it, such as `rotation:x` or `rotation/x`. */
   readonly model: string;
   readonly identities: readonly string[];
   /** The messages of a chat. Other requests, such as embeddings, have none. */
@@ -33,7 +33,7 @@ function expectsFailure(assertion: Assertion): boolean {
   return assertion.kind === 'status' && !assertion.accepted.some((status) => String(status).startsWith('2'));
 }
 
-/** The steps that name a model: chats, and requests whose body has `model`. A name with a variable is known only when the spec runs. */
+/** Returns the spec steps that name a model: chats, and requests whose body has `model`. Names with a variable are skipped, as they are not known yet. */
 export function specCalls(specs: readonly Spec[]): readonly ModelCall[] {
   return specs.flatMap((spec) =>
     spec.steps.flatMap((step): readonly ModelCall[] => {

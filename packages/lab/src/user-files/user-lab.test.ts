@@ -69,7 +69,7 @@ test('a lab has an autoselect even if nothing names one, because released nodes 
   expect(shape?.spec).toMatchObject({ routes: [], autoselects: [{ id: 'unused', choices: ['only-choice'] }] });
 });
 
-test('the providers give the answers that specs expect, the longest prompt first', async () => {
+test('the providers give the responses that specs expect, the longest prompt first', async () => {
   expect(planLabFor((await load(CLUSTER)).cluster).options.script).toEqual([
     { when: { contains: 'Where is order' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
     { when: { contains: 'Where' }, text: 'here' },

@@ -5,11 +5,11 @@ import { expectedAnswers } from './expected-answers.js';
 
 export interface PlannedLab {
   readonly options: LabOptions;
-  /** What the cluster file does not say and the lab makes up or leaves out, for a person. */
+  /** Notes for the user on what the lab had to invent or omit. */
   readonly madeUp: readonly string[];
 }
 
-/** The lab in which a cluster's routes and specs can pass. */
+/** Plans a lab that imitates a user's cluster, so that its routes and specs can pass there. */
 export function planLabFor(cluster: Cluster): PlannedLab {
   const { spec, undeclared, upstreamHeader, madeUp } = declaredShape(cluster);
   return { options: { shape: { spec, undeclared }, upstreamHeader, script: expectedAnswers(cluster) }, madeUp };

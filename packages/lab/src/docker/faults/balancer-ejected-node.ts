@@ -4,7 +4,7 @@ import { listens } from '../../faults/observe/tcp.js';
 import { throughBalancer } from '../../faults/observe/through-balancer.js';
 import { handlesOf } from './handles-of.js';
 
-/** A node failed once, long ago; the balancer ejected it and has not come back since. With one node nobody is ejected. */
+/** The balancer ejected a node after one failure and never took it back. This needs at least 2 nodes. */
 export const balancerEjectedNode = defineFault({
   id: 'balancer-ejected-node',
   title: 'the balancer ejected a node that is healthy again',
@@ -27,11 +27,11 @@ export const balancerEjectedNode = defineFault({
     const before = node.wires.balancer.connections;
     const statuses = await throughBalancer(lab);
     const failed = statuses.filter((status) => status >= 500).length;
-    const got = node.wires.balancer.connections - before;
-    const up = await listens(node.own);
+    const newConnections = node.wires.balancer.connections - before;
+    const isListening = await listens(node.own);
     return {
-      inForce: up && failed === 0 && got === 0,
-      seen: `${target} ${up ? 'listens' : 'does not listen'} and gets ${got} of ${statuses.length} requests through the balancer; ${failed} fail`,
+      inForce: isListening && failed === 0 && newConnections === 0,
+      seen: `${target} ${isListening ? 'listens' : 'does not listen'} and gets ${newConnections} of ${statuses.length} requests through the balancer; ${failed} fail`,
     };
   },
   expect: (spec, target) => expectedWarning(null, 'balancer', 'infrastructure', suspect.balancer, suspect.node(spec, target)),

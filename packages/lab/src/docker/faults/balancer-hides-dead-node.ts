@@ -4,7 +4,7 @@ import { listens } from '../../faults/observe/tcp.js';
 import { throughBalancer } from '../../faults/observe/through-balancer.js';
 import { handlesOf } from './handles-of.js';
 
-/** A node is dead and the balancer tries the next one: who asks through it notices nothing. With one node there is no next one. */
+/** A node is dead, but the balancer retries on the next one, so clients notice nothing. This needs at least 2 nodes. */
 export const balancerHidesDeadNode = defineFault({
   id: 'balancer-hides-dead-node',
   title: 'a node is down, and the balancer hides it by retrying the next one',
@@ -16,7 +16,7 @@ export const balancerHidesDeadNode = defineFault({
     handlesOf(lab).balancer.retry(true);
     const node = lab.node(target);
     await node.kill();
-    // Nobody listens: the wires must not accept on behalf of a node that is not there.
+    // The node's TCP proxies must refuse connections too, as the dead node's port would.
     await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
   },
   async undo({ lab, place: target }) {

@@ -7,7 +7,7 @@ import { handlesOf } from './handles-of.js';
 
 const keyOf = (target: string): string => `balancer-stale-list:${target}`;
 
-/** The balancer was reloaded with a list from before a node moved: in that node's place it asks an address where nobody is. */
+/** The balancer was reloaded with an outdated list, so it sends one node's share of the requests to an address where nothing listens. */
 export const balancerStaleList = defineFault({
   id: 'balancer-stale-list',
   title: "the balancer was reloaded with a node's old address",
@@ -16,9 +16,9 @@ export const balancerStaleList = defineFault({
   at: 'node',
   async started({ lab, place: target }) {
     const { name } = nodeOf(lab.spec, target);
-    // Port 1 of the balancer's own container: closed, so that it says so at once.
+    // Port 1 in the balancer's own container is closed, so requests fail at once.
     lab.balancer.upstreams.put(keyOf(target), (upstreams) =>
-      upstreams.map((one) => (one.name === name ? { name, endpoint: { host: '127.0.0.1', port: 1 } } : one)),
+      upstreams.map((upstream) => (upstream.name === name ? { name, endpoint: { host: '127.0.0.1', port: 1 } } : upstream)),
     );
   },
   async undo({ lab, place: target }) {
@@ -27,12 +27,12 @@ export const balancerStaleList = defineFault({
   async prove({ lab, place: target }) {
     const statuses = await throughBalancer(lab);
     const failed = statuses.filter((status) => status >= 500).length;
-    const up = await listens(lab.node(target).own);
+    const isListening = await listens(lab.node(target).own);
     const { output } = await handlesOf(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
     const stale = output.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(output);
     return {
-      inForce: up && stale && failed > 0,
-      seen: `${target} ${up ? 'listens' : 'does not listen'}; the balancer's list ${stale ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,
+      inForce: isListening && stale && failed > 0,
+      seen: `${target} ${isListening ? 'listens' : 'does not listen'}; the balancer's list ${stale ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,
     };
   },
   expect: (spec, target) =>

@@ -7,16 +7,16 @@ import { NODE_PORT } from '../docker-node.js';
 import { handlesOf } from './handles-of.js';
 
 const TIMEOUT_MS = 60_000;
-/** Looking for an address that nobody has takes the kernel three seconds. */
-const KNOCK_MS = 5_000;
+/** The kernel takes 3 s to give up on an address that no host has. */
+const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Until the kernel has forgotten where that address was: before, it sends there, and waits in silence. */
-async function forgotten(at: Endpoint): Promise<void> {
+/** Waits until connections to a removed address fail. They hang for as long as the kernel still has the address cached. */
+async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
-  while ((await probeReachability(at, KNOCK_MS)) !== 'closed' && Date.now() < deadline);
+  while ((await probeReachability(endpoint, CONNECT_TIMEOUT_MS)) !== 'closed' && Date.now() < deadline);
 }
 
-/** A node left the network that it shares with the balancer: it serves whoever asks it directly, and the balancer's share for it fails. */
+/** A node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
 export const nodeCutFromBalancer = defineFault({
   id: 'node-cut-from-balancer',
   title: 'the balancer lost its link to one node, which responds to direct requests',
@@ -26,9 +26,9 @@ export const nodeCutFromBalancer = defineFault({
   async started({ lab, place: target }) {
     const { front, container } = handlesOf(lab).node(target).docker;
     if (front === undefined) return;
-    const at = { host: container().addressIn(front), port: NODE_PORT };
+    const endpoint = { host: container().addressIn(front), port: NODE_PORT };
     await container().leave(front);
-    await forgotten(at);
+    await waitUntilUnreachable(endpoint);
   },
   async undo({ lab, place: target }) {
     const { front, container, follow } = handlesOf(lab).node(target).docker;
@@ -37,13 +37,13 @@ export const nodeCutFromBalancer = defineFault({
   },
   async prove({ lab, place: target }) {
     const { front, container } = handlesOf(lab).node(target).docker;
-    const there = front !== undefined && (await container().networks()).includes(front.name);
-    const up = await listens(lab.node(target).own);
+    const isInNetwork = front !== undefined && (await container().networks()).includes(front.name);
+    const isListening = await listens(lab.node(target).own);
     const statuses = await throughBalancer(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     return {
-      inForce: up && !there && failed > 0,
-      seen: `${target} ${up ? 'listens' : 'does not listen'} and is ${there ? '' : 'not '}in the balancer's network; ${failed} of ${statuses.length} requests through the balancer fail`,
+      inForce: isListening && !isInNetwork && failed > 0,
+      seen: `${target} ${isListening ? 'listens' : 'does not listen'} and is ${isInNetwork ? '' : 'not '}in the balancer's network; ${failed} of ${statuses.length} requests through the balancer fail`,
     };
   },
   expect: (spec, target) =>

@@ -3,7 +3,7 @@ import { expected, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { handlesOf, stateOf } from './handles-of.js';
 
-/** A node's container runs and has lost its networks: silence in both directions, not a reset. */
+/** A node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
 export const nodeCutOff = defineFault({
   id: 'node-cut-off',
   title: "a node's container was taken off its networks",
@@ -12,12 +12,12 @@ export const nodeCutOff = defineFault({
   at: 'node',
   async started({ lab, place: target }) {
     const { network, front, container } = handlesOf(lab).node(target).docker;
-    for (const one of [network, front]) if (one !== undefined) await container().leave(one);
+    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().leave(labNetwork);
   },
   async undo({ lab, place: target }) {
     const { network, front, container, follow } = handlesOf(lab).node(target).docker;
-    for (const one of [network, front]) if (one !== undefined) await container().join(one);
-    // Its addresses and its published port are others now.
+    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().join(labNetwork);
+    // Rejoining has changed the container's addresses and its published port.
     follow();
   },
   async prove({ lab, place: target }) {

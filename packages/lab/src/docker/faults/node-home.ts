@@ -10,17 +10,17 @@ import { handlesOf, stateOf } from './handles-of.js';
 interface HomeOptions {
   readonly id: string;
   readonly title: string;
-  /** What its container is started with. */
+  /** Returns the container settings that cause the fault. */
   extras(node: LabNode): NodeExtras;
-  /** The system's own words for it, in the node's log. */
+  /** Matches the operating system's error message in the node's log. */
   readonly words: RegExp;
 }
 
 /**
- * A node was restarted and cannot write below its HOME. What runs goes on, since it keeps what it must in MySQL; what starts opens its log
- * files before anything else, and ends where it cannot.
+ * Defines a fault in which a node is restarted and cannot write to its home directory. A running node would carry on, because its state is
+ * in MySQL. A starting node opens its log files first, and exits if it cannot.
  */
-function nodeHome({ id, title, extras: wanted, words }: HomeOptions): Fault {
+function nodeHome({ id, title, extras: containerSettings, words }: HomeOptions): Fault {
   return defineFault({
     id,
     title,
@@ -29,7 +29,7 @@ function nodeHome({ id, title, extras: wanted, words }: HomeOptions): Fault {
     at: 'node',
     async started({ lab, place: target }) {
       const node = lab.node(target);
-      Object.assign(handlesOf(lab).node(target).docker.extras, wanted(node), { ends: true });
+      Object.assign(handlesOf(lab).node(target).docker.extras, containerSettings(node), { ends: true });
       await node.restart();
     },
     async undo({ lab, place: target }) {
@@ -41,11 +41,11 @@ function nodeHome({ id, title, extras: wanted, words }: HomeOptions): Fault {
     },
     async prove({ lab, place: target }) {
       const { Status, ExitCode } = await stateOf(lab, target);
-      const said = words.exec(lab.node(target).log())?.[0];
+      const loggedError = words.exec(lab.node(target).log())?.[0];
       const open = await listens(lab.node(target).own);
       return {
-        inForce: Status === 'exited' && ExitCode !== 0 && said !== undefined && !open,
-        seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}, its log says ${said ?? 'nothing of it'}`,
+        inForce: Status === 'exited' && ExitCode !== 0 && loggedError !== undefined && !open,
+        seen: `its container is ${Status} (${ExitCode}), its port is ${open ? 'open' : 'closed'}, its log says ${loggedError ?? 'nothing of it'}`,
       };
     },
     expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
@@ -62,7 +62,7 @@ export const nodeHomeReadOnly = nodeHome({
 export const nodeDiskFull = nodeHome({
   id: 'node-disk-full',
   title: "the disk under a node's HOME is full, and it does not come up again",
-  // A file system of its own that holds its root folder and nothing more.
+  // This tmpfs has 1 inode, which its root folder uses up.
   extras: ({ home }) => ({ tmpfs: { [path.join(home, '.local', 'var', 'log')]: 'size=4k,nr_inodes=1' } }),
   words: /ENOSPC: no space left on device/,
 });

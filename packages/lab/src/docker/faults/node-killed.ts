@@ -3,7 +3,7 @@ import { expected, suspect, symptoms } from '../../faults/expect.js';
 import { listens } from '../../faults/observe/tcp.js';
 import { stateOf } from './handles-of.js';
 
-/** A node's container was killed; what is in front of it has not noticed and goes on sending there. */
+/** A node's container was killed. The balancer has not noticed, and still sends requests to it. */
 export const nodeKilled = defineFault({
   id: 'node-killed',
   title: "a node's container was killed",

@@ -6,10 +6,10 @@ import { handlesOf, stateOf } from './handles-of.js';
 const LIMIT_MB = 256;
 const TIMEOUT_MS = 30_000;
 
-/** Loaded into the node's process: from a signal on it keeps what it allocates. */
+/** This script is preloaded into the node's process, and starts to leak memory on SIGUSR2. */
 const LEAK = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kept.push(Buffer.alloc(2**23,1)),5)})`;
 
-/** A node leaks memory beyond the limit of its container, and the kernel ends it. */
+/** A node leaks memory beyond its container's limit, and the kernel kills it. */
 export const nodeOutOfMemory = defineFault({
   id: 'node-out-of-memory',
   title: 'a node outgrew the memory limit of its container and was killed',

@@ -4,7 +4,7 @@ import { listens } from '../../faults/observe/tcp.js';
 import { send } from '../../send.js';
 import { stateOf } from './handles-of.js';
 
-/** The kernel takes connections for a node whose container is paused; nobody answers. */
+/** A node's container is paused. The kernel still accepts connections for it, but no response comes. */
 export const nodePaused = defineFault({
   id: 'node-paused',
   title: "a node's container is paused: it accepts connections and never responds",
@@ -19,15 +19,15 @@ export const nodePaused = defineFault({
   },
   async prove({ lab, place: target }) {
     const { Paused } = await stateOf(lab, target);
-    const { own } = lab.node(target);
-    const open = await listens(own);
-    const answered = await send(`http://${own.host}:${own.port}/`, { timeoutMs: 1500 }).then(
+    const { own: endpoint } = lab.node(target);
+    const open = await listens(endpoint);
+    const outcome = await send(`http://${endpoint.host}:${endpoint.port}/`, { timeoutMs: 1500 }).then(
       ({ status }) => `returns ${status}`,
       () => 'does not respond',
     );
     return {
-      inForce: Paused && open && answered === 'does not respond',
-      seen: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${open ? 'open' : 'closed'} and ${answered}`,
+      inForce: Paused && open && outcome === 'does not respond',
+      seen: `its container is ${Paused ? 'paused' : 'not paused'}; its port is ${open ? 'open' : 'closed'} and ${outcome}`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),

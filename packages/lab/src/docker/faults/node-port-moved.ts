@@ -4,7 +4,7 @@ import { listens } from '../../faults/observe/tcp.js';
 import { NODE_PORT } from '../docker-node.js';
 import { handlesOf } from './handles-of.js';
 
-/** A node's container was restarted: its published port is another, and who knew the old one finds nobody there. */
+/** A node's container was restarted and got a new published port. Clients that use the old one cannot connect. */
 export const nodePortMoved = defineFault<number>({
   id: 'node-port-moved',
   title: "a node's published port changed when its container was restarted",
@@ -14,30 +14,30 @@ export const nodePortMoved = defineFault<number>({
   async starting({ lab, place: target }) {
     return handlesOf(lab).node(target).docker.container().published(NODE_PORT);
   },
-  async started({ lab, place: target }, before) {
+  async started({ lab, place: target }, oldPort) {
     const { container, follow } = handlesOf(lab).node(target).docker;
     const node = lab.node(target);
-    // The engine hands out ports in turn; the same one again would be no fault.
-    for (let turn = 0; turn < 5 && container().published(NODE_PORT) === before; turn += 1) {
+    // Docker may assign the same port again, which would be no fault.
+    for (let attempt = 0; attempt < 5 && container().published(NODE_PORT) === oldPort; attempt += 1) {
       await container().stop();
       await container().start();
     }
     follow();
-    if (before !== undefined)
-      for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: before });
+    if (oldPort !== undefined)
+      for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: oldPort });
   },
   async undo({ lab, place: target }) {
     handlesOf(lab).node(target).docker.follow();
   },
-  async prove({ lab, place: target }, before) {
-    const now = handlesOf(lab).node(target).docker.container().published(NODE_PORT);
-    const [old, own] = await Promise.all([
-      before === undefined ? false : listens({ host: '127.0.0.1', port: before }),
-      listens({ host: '127.0.0.1', port: now }),
+  async prove({ lab, place: target }, oldPort) {
+    const newPort = handlesOf(lab).node(target).docker.container().published(NODE_PORT);
+    const [isOldPortOpen, isNewPortOpen] = await Promise.all([
+      oldPort === undefined ? false : listens({ host: '127.0.0.1', port: oldPort }),
+      listens({ host: '127.0.0.1', port: newPort }),
     ]);
     return {
-      inForce: before !== undefined && now !== before && !old && own,
-      seen: `it was published at ${before ?? 'no other port'} (${old ? 'open' : 'closed'}) and is at ${now} (${own ? 'open' : 'closed'})`,
+      inForce: oldPort !== undefined && newPort !== oldPort && !isOldPortOpen && isNewPortOpen,
+      seen: `it was published at ${oldPort ?? 'no other port'} (${isOldPortOpen ? 'open' : 'closed'}) and is at ${newPort} (${isNewPortOpen ? 'open' : 'closed'})`,
     };
   },
   expect: (spec, target) => expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),

@@ -10,7 +10,7 @@ interface CutOptions {
   readonly title: string;
 }
 
-/** One node can no longer reach a store that the others reach: the store left that node's network. What is open falls silent. */
+/** Defines a fault in which MySQL or Redis leaves one node's network. That node's connections hang, while the other nodes still reach it. */
 function nodeCutFrom({ store, title }: CutOptions): Fault {
   return defineFault({
     id: `node-cut-from-${store}`,
@@ -33,17 +33,17 @@ function nodeCutFrom({ store, title }: CutOptions): Fault {
     async prove({ lab, place: target }) {
       const handles = handlesOf(lab);
       const { network } = handles.node(target).docker;
-      const there = (await handles[store].container.networks()).includes(network.name);
-      const responses = await (store === 'mysql' ? lab.mysql.root('SELECT 1') : lab.redis.command('PING')).then(
+      const isInNetwork = (await handles[store].container.networks()).includes(network.name);
+      const responds = await (store === 'mysql' ? lab.mysql.root('SELECT 1') : lab.redis.command('PING')).then(
         () => true,
         () => false,
       );
       return {
-        inForce: !there && responses,
-        seen: `${store} ${responses ? 'responds to clients' : 'does not respond'} and is ${there ? '' : 'not '}in the network of ${target}`,
+        inForce: !isInNetwork && responds,
+        seen: `${store} ${responds ? 'responds to clients' : 'does not respond'} and is ${isInNetwork ? '' : 'not '}in the network of ${target}`,
       };
     },
-    // It waits for the store in every request: seen from outside the node hangs, or fails, where the others answer.
+    // The node waits for the store in every request, so from outside it is the node that hangs or fails.
     expect: (spec: LabSpec, target: string): Expected =>
       expected(symptoms.everyOtherRequestFails, 'node', 'infrastructure', suspect.node(spec, target)),
   });

@@ -9,7 +9,7 @@ import { keptShape } from '../kept-faults.js';
 import { outcomeOf, type VariationOutcome } from './outcome.js';
 import { type VariationCase, type VariationPlan, variationCaseName } from './plan.js';
 
-const planShape = z.object({
+const planSchema = z.object({
   nodeKind: z.enum(['fake', 'real']),
   seed: z.number(),
   variations: z.array(z.string()),
@@ -18,22 +18,22 @@ const planShape = z.object({
   pairs: z.number(),
 });
 
-async function readKept<T>(file: string, shape: z.ZodType<T>): Promise<T | undefined> {
+async function readJsonIfPresent<T>(file: string, schema: z.ZodType<T>): Promise<T | undefined> {
   if (!existsSync(file)) return undefined;
   try {
-    return shape.parse(JSON.parse(await readFile(file, 'utf8')));
+    return schema.parse(JSON.parse(await readFile(file, 'utf8')));
   } catch (cause) {
     throw new LabUsageError(`Failed to read ${file}: it is not as score --variations writes it. Please remove it.`, { cause });
   }
 }
 
-/** A process that is killed leaves all of a file or none. */
-async function writeWhole(file: string, value: unknown): Promise<void> {
+/** Writes JSON atomically, so that a killed process leaves no partial file. */
+async function writeJsonAtomically(file: string, value: unknown): Promise<void> {
   await writeFile(`${file}.part`, `${JSON.stringify(value, null, 2)}\n`);
   await rename(`${file}.part`, file);
 }
 
-/** The folder of a score: its plan, and for each finished case the run record and the faults that were in force. */
+/** The `--records` folder of `score --variations`. It stores the plan and, for each finished case, the run record and the expected finding. */
 export class KeptCases {
   readonly #folder: string;
 
@@ -42,34 +42,37 @@ export class KeptCases {
   }
 
   plan(): Promise<VariationPlan | undefined> {
-    return readKept(join(this.#folder, 'plan.json'), planShape);
+    return readJsonIfPresent(join(this.#folder, 'plan.json'), planSchema);
   }
 
   async keepPlan(plan: VariationPlan): Promise<void> {
     await mkdir(this.#folder, { recursive: true });
-    await writeWhole(join(this.#folder, 'plan.json'), plan);
+    await writeJsonAtomically(join(this.#folder, 'plan.json'), plan);
   }
 
-  /** Forgets an earlier run of the case, and says where the record of the next one belongs. */
-  async begin(one: VariationCase): Promise<string> {
-    await rm(this.#file(one, 'expected.json'), { force: true });
-    await rm(this.#file(one, 'ndjson'), { force: true });
-    return this.#file(one, 'ndjson');
+  /** Deletes any earlier run of the case, and returns the path for the new run record. */
+  async begin(variationCase: VariationCase): Promise<string> {
+    await rm(this.#file(variationCase, 'expected.json'), { force: true });
+    await rm(this.#file(variationCase, 'ndjson'), { force: true });
+    return this.#file(variationCase, 'ndjson');
   }
 
-  finish(one: VariationCase, expected: Expected | undefined): Promise<void> {
-    return writeWhole(this.#file(one, 'expected.json'), expected === undefined ? [] : [{ ...one.fault, expected }]);
+  finish(variationCase: VariationCase, expected: Expected | undefined): Promise<void> {
+    return writeJsonAtomically(
+      this.#file(variationCase, 'expected.json'),
+      expected === undefined ? [] : [{ ...variationCase.fault, expected }],
+    );
   }
 
-  /** What today's checks and rules say of its record; undefined where the case was not finished. */
-  async judge(one: VariationCase): Promise<VariationOutcome | undefined> {
-    const faults = await readKept(this.#file(one, 'expected.json'), z.array(keptShape));
-    const record = this.#file(one, 'ndjson');
+  /** Judges the case's stored record with the current checks and rules. Returns undefined if the case was not finished. */
+  async judge(variationCase: VariationCase): Promise<VariationOutcome | undefined> {
+    const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(keptShape));
+    const record = this.#file(variationCase, 'ndjson');
     if (faults === undefined || !existsSync(record)) return undefined;
-    return outcomeOf(one, assessOnItsDay(await readRecord(record), allChecks).document, faults[0]?.expected);
+    return outcomeOf(variationCase, assessOnItsDay(await readRecord(record), allChecks).document, faults[0]?.expected);
   }
 
-  #file(one: VariationCase, ending: string): string {
-    return join(this.#folder, `${variationCaseName(one)}.${ending}`);
+  #file(variationCase: VariationCase, suffix: string): string {
+    return join(this.#folder, `${variationCaseName(variationCase)}.${suffix}`);
   }
 }

@@ -9,10 +9,10 @@ import { allVariations, findVariation } from '../../variations/registry.js';
 import type { Variation } from '../../variations/variation.js';
 import type { FaultCase } from '../case.js';
 
-/** A variation alone, or with a fault. */
+/** One case of `score --variations`: a variation (a healthy cluster of an unusual form), alone or paired with a fault. */
 export interface VariationCase {
   readonly variation: string;
-  /** Draws the values of the variation's ranges. */
+  /** The seed for the values of the variation's ranges. */
   readonly seed: number;
   readonly fault?: Pick<FaultCase, 'id' | 'place'> | undefined;
 }
@@ -20,29 +20,30 @@ export interface VariationCase {
 export interface VariationPlan {
   readonly nodeKind: NodeKindName;
   readonly seed: number;
-  /** Empty: all that such nodes can have. */
+  /** The ids to test. An empty list means all that the node kind supports. */
   readonly variations: readonly string[];
-  /** Only so many of them, drawn by the seed. */
+  /** The size of a random sample of the variations. */
   readonly sample?: number | undefined;
-  /** What pairs are drawn from, as `ID` or `ID:TARGET`; empty: every fault. */
+  /** The faults for the pairs, as `ID` or `ID:TARGET`. An empty list means all faults. */
   readonly faults: readonly string[];
   readonly pairs: number;
 }
 
-/** Also the name of its files. */
+/** Returns a case's name, which its files also use. */
 export const variationCaseName = ({ variation, fault }: Omit<VariationCase, 'seed'>): string =>
   fault === undefined ? variation : `${variation}+${fault.id}${fault.place && `@${fault.place.replaceAll('/', '+')}`}`;
 
-/** Each draw depends on its own names only: a new variation or fault leaves the other cases of a seed, and their records, as they are. */
-const lot = (...names: readonly (string | number)[]): number => createHash('sha256').update(names.join(' ')).digest().readUInt32BE() >>> 1;
+/** Derives a pseudo-random number from names alone, so that a new variation or fault does not change a seed's other cases or their records. */
+const hashToNumber = (...names: readonly (string | number)[]): number =>
+  createHash('sha256').update(names.join(' ')).digest().readUInt32BE() >>> 1;
 
-function inDrawnOrder<T extends { readonly id: string }>(items: readonly T[], ...names: readonly (string | number)[]): readonly T[] {
-  const lots = items.map((item) => ({ item, at: lot(...names, item.id) }));
-  return sortBy(lots, ['at']).map(({ item }) => item);
+function shuffleByHash<T extends { readonly id: string }>(items: readonly T[], ...names: readonly (string | number)[]): readonly T[] {
+  const ranked = items.map((item) => ({ item, rank: hashToNumber(...names, item.id) }));
+  return sortBy(ranked, ['rank']).map(({ item }) => item);
 }
 
-/** The faults that must still be found beside a variation, in drawn order, each at a drawn target. */
-function faultsBeside(variation: Variation, { faults, nodeKind, seed }: VariationPlan): readonly FaultCase[] {
+/** Returns the faults that must still be found together with a variation, in random order and each at a random target. */
+function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: VariationPlan): readonly FaultCase[] {
   const { sameAs = [], masks = [], excludes = [] } = variation;
   const spec = labSpec({ nodes: 3 });
   const possible = (faults.length > 0 ? faults : allFaults.map(({ id }) => id)).flatMap((text) => {
@@ -50,13 +51,13 @@ function faultsBeside(variation: Variation, { faults, nodeKind, seed }: Variatio
     if (isAmong(fault, [...sameAs, ...masks, ...excludes]) || !allFaults.includes(fault)) return [];
     if (nodeKind === 'real' && !fault.released) return [];
     const targets = text.includes(':') ? [place] : faultTargets(fault, spec).map((one) => one.place);
-    return { id: fault.id, place: targets[lot(seed, variation.id, fault.id, 'target') % targets.length] ?? '' };
+    return { id: fault.id, place: targets[hashToNumber(seed, variation.id, fault.id, 'target') % targets.length] ?? '' };
   });
-  return inDrawnOrder(possible, seed, variation.id);
+  return shuffleByHash(possible, seed, variation.id);
 }
 
 /**
- * Each variation alone, then the pairs. No variation gets a second fault before each has one.
+ * Plans the cases: each variation alone, then the pairs. No variation gets a second fault before every variation has one.
  * @throws LabUsageError for an unknown variation, fault or target
  */
 export function variationCases(plan: VariationPlan): readonly VariationCase[] {
@@ -65,14 +66,16 @@ export function variationCases(plan: VariationPlan): readonly VariationCase[] {
     variations.length > 0
       ? [...new Set(variations)].map(findVariation)
       : allVariations.filter(({ fakeOnly }) => !fakeOnly || nodeKind === 'fake');
-  const drawn = inDrawnOrder(wanted, seed).slice(0, sample);
-  const alone = wanted.filter((one) => drawn.includes(one)).map(({ id }) => ({ variation: id }));
-  const paired = drawn.flatMap((one) => faultsBeside(one, plan).map((fault, round) => ({ round, pair: { variation: one.id, fault } })));
+  const sampled = shuffleByHash(wanted, seed).slice(0, sample);
+  const alone = wanted.filter((one) => sampled.includes(one)).map(({ id }) => ({ variation: id }));
+  const paired = sampled.flatMap((variation) =>
+    compatibleFaults(variation, plan).map((fault, round) => ({ round, pair: { variation: variation.id, fault } })),
+  );
   const cases = [
     ...alone,
     ...sortBy(paired, ['round'])
       .slice(0, pairs)
       .map(({ pair }) => pair),
   ];
-  return cases.map((one) => ({ ...one, seed: lot(seed, variationCaseName(one), 'values') }));
+  return cases.map((one) => ({ ...one, seed: hashToNumber(seed, variationCaseName(one), 'values') }));
 }

@@ -11,43 +11,43 @@ import type { KeptCases } from './kept-cases.js';
 import { notRun, outcomeOf, type VariationOutcome } from './outcome.js';
 import type { VariationCase } from './plan.js';
 
-/** A run that got no processor says so, and a person would repeat it. */
+/** Whether the run was inconclusive because the machine was too busy. A user would repeat such a run. */
 const wasTooBusy = ({ document, view }: RunChecksResult): boolean =>
   document.exitCode === 2 && view.cells.some(({ verdict }) => verdict.data['because'] === 'busy');
 
 const MAX_RUNS = 3;
 
-async function untilNotTooBusy(run: () => Promise<RunChecksResult>): Promise<RunChecksResult> {
+async function retryWhileBusy(run: () => Promise<RunChecksResult>): Promise<RunChecksResult> {
   let result = await run();
   for (let runs = 1; runs < MAX_RUNS && wasTooBusy(result); runs += 1) result = await run();
   return result;
 }
 
-function diagnose(lab: Lab, one: VariationCase, kept: KeptCases | undefined): Promise<VariationOutcome> {
-  const fault = one.fault && findFault(one.fault.id, lab.spec).fault.on(lab, one.fault.place);
-  const work = async () => {
-    const result = await untilNotTooBusy(async () => checkLab(lab, { record: await kept?.begin(one) }));
-    await kept?.finish(one, fault?.expected);
-    return outcomeOf(one, result.document, fault?.expected);
+function diagnose(lab: Lab, variationCase: VariationCase, storedCases: KeptCases | undefined): Promise<VariationOutcome> {
+  const fault = variationCase.fault && findFault(variationCase.fault.id, lab.spec).fault.on(lab, variationCase.fault.place);
+  const runAndJudge = async () => {
+    const result = await retryWhileBusy(async () => checkLab(lab, { record: await storedCases?.begin(variationCase) }));
+    await storedCases?.finish(variationCase, fault?.expected);
+    return outcomeOf(variationCase, result.document, fault?.expected);
   };
-  return withFaults(fault === undefined ? [] : [fault], work, { provesAbsence: false });
+  return withFaults(fault === undefined ? [] : [fault], runAndJudge, { provesAbsence: false });
 }
 
-/** Applies a variation, injects its fault, runs the diagnosis and reverts both. A failure of the lab is the outcome `not-run`. */
-export async function runCase(standing: StandingLab, one: VariationCase, kept?: KeptCases): Promise<VariationOutcome> {
-  const variation = findVariation(one.variation);
+/** Applies a variation (a healthy change to the cluster), injects its fault, runs the diagnosis and reverts both. A lab failure gives `not-run`. */
+export async function runCase(reusableLab: StandingLab, variationCase: VariationCase, storedCases?: KeptCases): Promise<VariationOutcome> {
+  const variation = findVariation(variationCase.variation);
   try {
     if (variation.ownLab !== undefined) {
-      await using own = await startLab({ ...standing.options, variation: { id: variation.id, seed: one.seed } });
-      return await diagnose(own, one, kept);
+      await using newLab = await startLab({ ...reusableLab.options, variation: { id: variation.id, seed: variationCase.seed } });
+      return await diagnose(newLab, variationCase, storedCases);
     }
-    const lab = await standing.get();
-    const revert = await applyVariation(lab, variation, one.seed);
-    const outcome = await diagnose(lab, one, kept);
+    const lab = await reusableLab.get();
+    const revert = await applyVariation(lab, variation, variationCase.seed);
+    const outcome = await diagnose(lab, variationCase, storedCases);
     await revert();
     return outcome;
   } catch (error) {
-    await standing.drop();
-    return notRun(one, error);
+    await reusableLab.drop();
+    return notRun(variationCase, error);
   }
 }

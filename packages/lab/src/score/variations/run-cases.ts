@@ -7,19 +7,19 @@ import type { VariationCase, VariationPlan } from './plan.js';
 import { runCase } from './run-case.js';
 
 interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
-  /** Labs at once. */
+  /** The number of labs that run at once. */
   readonly jobs: number;
   readonly kept: KeptCases | undefined;
   readonly signal: AbortSignal;
   done(outcome: VariationOutcome): void;
 }
 
-/** Runs cases in labs that are kept between them, each lab under other names. Faults whose diagnosis takes minutes come last. */
+/** Runs the cases of `score --variations`. Each worker reuses one lab with its own random names. Slow faults come last. */
 export async function runCases(cases: readonly VariationCase[], { nodeKind, seed, jobs, kept, signal, done }: RunOptions): Promise<void> {
-  const left = sortBy(cases, [({ fault }) => fault !== undefined && waits(fault)]);
+  const queue = sortBy(cases, [({ fault }) => fault !== undefined && waits(fault)]);
   async function worker(index: number): Promise<void> {
-    await using standing = new StandingLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
-    await work(left, signal, async (one) => done(await runCase(standing, one, kept)));
+    await using reusableLab = new StandingLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
+    await work(queue, signal, async (variationCase) => done(await runCase(reusableLab, variationCase, kept)));
   }
   await Promise.all(range(jobs).map(worker));
 }
