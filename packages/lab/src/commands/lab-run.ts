@@ -97,7 +97,7 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
 export async function runLab(options: LabCommandOptions, command: readonly string[], subcommands: readonly string[]): Promise<number> {
   if (options.install === true) {
     const { installReal } = await import('../real/install.js');
-    await installReal({ log: log, ...(options.release === undefined ? {} : { releases: [options.release] }) });
+    await installReal({ log, ...(options.release === undefined ? {} : { releases: [options.release] }) });
     return 0;
   }
   const userLab = options.cluster === undefined ? undefined : await userLabFor(options.cluster, options, command, log);
@@ -115,7 +115,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     faults: [...(baseOptions.faults ?? []), ...options.fault],
     ...omitUndefined({ variation: options.variation }),
     script: [...script, ...(baseOptions.script ?? [])],
-    log: log,
+    log,
   };
   // A signal during startup must not end this process before the lab has been stopped.
   const startupSignal = untilSignal();

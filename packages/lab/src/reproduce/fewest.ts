@@ -8,8 +8,7 @@ const without = <T>(items: readonly T[], part: readonly T[]): readonly T[] => it
 
 /**
  * Reduces a list to a sufficient subset from which no single item can be removed. This is delta debugging: `ddmin` of Zeller and
- * Hildebrandt (2002), Simplifying and Isolating
- * Failure-Inducing Input, IEEE Transactions on Software Engineering 28(2).
+ * Hildebrandt (2002), Simplifying and Isolating Failure-Inducing Input, IEEE Transactions on Software Engineering 28(2).
  *
  * @param isEnough tests whether a subset is sufficient; the full list must be
  */

@@ -149,7 +149,7 @@ export async function searchFaults(
       const trial = await runTrial(await reusableLab.get(), combination, recorded);
       onTrial(trial);
       trials.push(trial);
-      round.push({ trial, combination: combination });
+      round.push({ trial, combination });
       if (isConclusive(trial)) return { best: trial, trials };
     }
     const next = bestMatch(round.map(({ trial }) => trial));
