@@ -5,7 +5,7 @@ import { type ClusterEpisodes, causeEpisodesOf } from './cause-episodes.js';
 
 const night = (day: number): string => `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`;
 
-/** A node of a cluster that is down since a night, until another one. */
+/** The episode of a node that is down from one night until another. */
 const down = (cluster: string, from: number, until: number | null = null): ClusterEpisodes => {
   const episode: Episode = {
     ...{ fingerprint: `node-unreachable: node ${cluster}-1`, title: `${cluster}-1 does not respond`, severity: 'error' },
@@ -21,13 +21,13 @@ const told = (fleet: readonly ClusterEpisodes[], last?: { readonly kind: 'new' |
   return due.map(({ kind, title }) => `${kind}: ${title}`);
 };
 
-describe('who is told of a cause', () => {
-  it('hears of it once, however many clusters have it', () => {
+describe('a channel of a fleet', () => {
+  it('gets one alert for a cause, however many clusters have it', () => {
     expect(told([down('eu', 8), down('us', 8), down('asia', 8)])).toEqual(['new: A node does not respond (3 clusters)']);
     expect(told([down('eu', 8), down('us', 8), down('asia', 8)], { kind: 'new', day: 8 })).toEqual([]);
   });
 
-  it('hears again when twice as many clusters have it', () => {
+  it('gets another alert when twice as many clusters have the cause', () => {
     const three = [down('eu', 1), down('us', 1), down('asia', 1)];
     expect(told([...three, down('sa', 8)], { kind: 'new', day: 2 })).toEqual([]);
     expect(told([...three, down('sa', 8), down('af', 8), down('in', 8)], { kind: 'new', day: 2 })).toEqual([
@@ -35,7 +35,7 @@ describe('who is told of a cause', () => {
     ]);
   });
 
-  it('hears that it is resolved when it is in every cluster', () => {
+  it('gets a resolved alert once the cause is resolved in every cluster', () => {
     expect(told([down('eu', 1, 5), down('us', 1)], { kind: 'new', day: 2 })).toEqual([]);
     expect(told([down('eu', 1, 5), down('us', 1, 7)], { kind: 'new', day: 2 })).toEqual(['resolved: A node does not respond (2 clusters)']);
   });

@@ -1,20 +1,21 @@
 import { titleValues } from 'aisbf-check/runs';
 import type { RunFinding } from '../history/run-summary.js';
 
-const EACH_SUSPECT = /,(?=(?:node|identity|route|provider|entry|environment|store|setting|everything) )/;
+const SUSPECT_SEPARATOR = /,(?=(?:node|identity|route|provider|entry|environment|store|setting|everything) )/;
 
-/** The id of the finding that a fingerprint, or the key of a cause, is of. */
+/** Returns the finding id at the start of a fingerprint (`ID: SUSPECT,SUSPECT`) or of a cause key. */
 export const findingIn = (fingerprint: string): string => fingerprint.slice(0, fingerprint.indexOf(':'));
 
-const suspectsIn = (fingerprint: string): readonly string[] => fingerprint.slice(`${findingIn(fingerprint)}: `.length).split(EACH_SUSPECT);
+const suspectsIn = (fingerprint: string): readonly string[] =>
+  fingerprint.slice(`${findingIn(fingerprint)}: `.length).split(SUSPECT_SEPARATOR);
 
 /** Returns the names of the nodes among the suspects of a fingerprint. */
 export const nodesIn = (fingerprint: string): readonly string[] =>
   suspectsIn(fingerprint).flatMap((suspect) => (suspect.startsWith('node ') ? suspect.slice('node '.length) : []));
 
 /**
- * Equal for the same cause in several clusters. Nodes have names of their own in each of them, and any number of them may be affected;
- * providers, routes and users of one name are the same everywhere. Failures that correlate with nothing have only their checks in common.
+ * Returns a key that is equal for the same cause in different clusters. It ignores the names and number of nodes, which differ between clusters,
+ * but keeps the names of providers, routes and users. Unattributed failures are grouped by their checks.
  */
 export function causeKey({ fingerprint, title }: Pick<RunFinding, 'fingerprint' | 'title'>): string {
   const id = findingIn(fingerprint);

@@ -39,7 +39,7 @@ const brief = (outcomes: readonly ClusterOutcome[]): readonly string[] =>
   causesOf(outcomes).map(({ title, clusters }) => `${title}: ${clusters.map(({ cluster }) => cluster).join(' ')}`);
 
 describe('one cause in many clusters', () => {
-  it('is one, whatever the nodes are called and however many are affected', () => {
+  it('is grouped, whatever the nodes are called and however many are affected', () => {
     const two = finding('node-unreachable', 'x and y does not respond', [
       { factor: 'node', level: 'x' },
       { factor: 'node', level: 'y' },
@@ -49,13 +49,13 @@ describe('one cause in many clusters', () => {
     ]);
   });
 
-  it('is another one for another provider', () => {
+  it('is separate for each provider', () => {
     expect(
       brief([outcome('a', [providerDown('alpha')]), outcome('b', [providerDown('beta')]), outcome('c', [providerDown('beta')])]),
     ).toEqual(['Provider beta is down: b c', 'Provider alpha is down: a']);
   });
 
-  it('is waived only where it is, and last where it is everywhere', () => {
+  it('is waived per cluster, and sorted last if it is waived in all', () => {
     const waived = { reason: 'known', expires: '2027-01-01' };
     const [first, last] = causesOf([outcome('a', [down('n1', { waived }), providerDown('beta')]), outcome('b', [down('n1', { waived })])]);
     expect([first?.finding, last?.clusters]).toEqual([
@@ -79,12 +79,12 @@ describe('the label that a cause correlates with', () => {
     });
   });
 
-  it('is none where the cause is everywhere, or in a single cluster', () => {
+  it('is absent if the cause is in every cluster, or in only one', () => {
     expect(causesOf([...failing(3, 'eu'), ...failing(3, 'us')])[0]?.correlations).toEqual([]);
     expect(causesOf([...failing(1, 'eu'), ...healthy(5, 'eu'), ...healthy(6, 'us')])[0]?.correlations).toEqual([]);
   });
 
-  it('counts no cluster in which nothing could find the cause', () => {
+  it('ignores clusters whose checks could not detect the cause', () => {
     const [cause] = causesOf([...failing(3, 'eu'), ...healthy(9, 'us', false)]);
     expect(cause).toMatchObject({ evaluated: 3, correlations: [] });
   });

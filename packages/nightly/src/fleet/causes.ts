@@ -6,22 +6,22 @@ import { correlationsOf } from './correlation.js';
 import type { FleetCause } from './fleet-document-schema.js';
 import { sharedTitle } from './shared-title.js';
 
-interface Found {
+interface ClusterFinding {
   readonly cluster: string;
   readonly finding: Finding;
 }
 
 const suspectedNodes = ({ culprits }: Finding): string[] => culprits.flatMap(({ factor, level }) => (factor === 'node' ? [level] : []));
 
-const isLive = ({ finding }: Found): boolean => finding.waived === null;
+const isUnwaived = ({ finding }: ClusterFinding): boolean => finding.waived === null;
 
-/** Whether one of these checks came to a result there. A finding of no check is about the cluster file. */
+/** Returns whether any of these checks passed or failed in a run. A finding without checks concerns the cluster file, which is always evaluated. */
 const hasEvaluated = ({ checks }: Document, wanted: ReadonlySet<string>): boolean =>
   wanted.size === 0 || checks.some(({ id, cells }) => wanted.has(id) && cells.pass + cells.fail > 0);
 
-function causeOf(key: string, found: readonly Found[], outcomes: readonly ClusterOutcome[]): FleetCause {
-  // Where it is not waived it says more.
-  const sorted = orderBy(found, [isLive, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
+function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {
+  // The cause is described by its most severe finding that is not waived.
+  const sorted = orderBy(found, [isUnwaived, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
   const [first] = sorted;
   if (first === undefined) throw new Error('Failed to group findings: there is none. Please report this.');
   const { finding } = first;
@@ -30,25 +30,31 @@ function causeOf(key: string, found: readonly Found[], outcomes: readonly Cluste
   const evaluated = outcomes.filter(({ cluster, run }) => names.has(cluster) || (run !== undefined && hasEvaluated(run.document, checks)));
   return {
     key,
-    ...{ finding: finding.id, severity: finding.severity, layer: finding.layer, fix: finding.fix },
+    finding: finding.id,
+    severity: finding.severity,
+    layer: finding.layer,
+    fix: finding.fix,
     title: sharedTitle(found.map((member) => ({ title: member.finding.title, nodes: suspectedNodes(member.finding) }))),
-    clusters: sorted.map((one) => ({
-      cluster: one.cluster,
-      nodes: suspectedNodes(one.finding),
-      isWaived: !isLive(one),
+    clusters: sorted.map((member) => ({
+      cluster: member.cluster,
+      nodes: suspectedNodes(member.finding),
+      isWaived: !isUnwaived(member),
     })),
     evaluated: evaluated.length,
     correlations: correlationsOf(evaluated.map(({ cluster, labels }) => ({ labels, isAffected: names.has(cluster) }))),
-    ...{ firstCheck: finding.firstCheck, next: finding.next },
+    firstCheck: finding.firstCheck,
+    next: finding.next,
   };
 }
 
 /** Whether a cause is waived in every cluster that has it. */
 export const isWaived = ({ clusters }: FleetCause): boolean => clusters.every((one) => one.isWaived);
 
-/** The findings of all clusters, grouped by cause: the most severe first, then that of most clusters. */
+/** Groups the findings of all clusters by cause. Causes are sorted by severity, then by the number of clusters, with waived ones last. */
 export function causesOf(outcomes: readonly ClusterOutcome[]): readonly FleetCause[] {
-  const found = outcomes.flatMap(({ cluster, run }) => (run?.document.findings ?? []).map((finding): Found => ({ cluster, finding })));
+  const found = outcomes.flatMap(({ cluster, run }) =>
+    (run?.document.findings ?? []).map((finding): ClusterFinding => ({ cluster, finding })),
+  );
   const byKey = groupBy(found, ({ finding }) => causeKey({ title: finding.title, fingerprint: fingerprintOf(finding) }));
   const causes = Object.entries(byKey).map(([key, all]) => causeOf(key, all, outcomes));
   return orderBy(causes, [isWaived, ({ severity }) => severityRank(severity), ({ clusters }) => clusters.length], ['asc', 'desc', 'desc']);
