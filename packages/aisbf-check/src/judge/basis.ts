@@ -3,18 +3,18 @@ import type { Author } from '../contracts/author.js';
 import { readResponse } from '../contracts/reading.js';
 import type { TestResult } from '../model/test-result.js';
 
-/** What a result stands on. */
+/** Summarizes the responses that a test result is based on. */
 export interface Basis {
-  /** Who made the decisive response. */
+  /** The component that produced the deciding response, which is the first in the evidence. */
   readonly author: Author;
   /** Its HTTP status, or MySQL's error number. */
   readonly status: number | undefined;
-  /** How many of the result's responses have this author and status, and how many it has. */
+  /** `agree` out of `of` responses have this author and status. */
   readonly agree: number;
   readonly of: number;
 }
 
-/** Undefined where nothing was sent for the result. */
+/** Returns undefined if no request was sent for the result. */
 export function basisOf({ evidence }: TestResult, seen: Responses): Basis | undefined {
   const responses = [...new Set(evidence)].flatMap((key) => {
     const observation = seen.get(key);

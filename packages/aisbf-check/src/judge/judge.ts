@@ -18,10 +18,10 @@ import { withoutOwnDelays } from './observer/without-own-delays.js';
 import { repeatsOf, withoutRepeats, withRepeats } from './repeats.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-/** Gives the contract that a record was made under, by its id and release. */
+/** Returns the contract (the expected behaviour of an AISBF release) that a run was recorded with. */
 export type ContractOf = (id: Contract['id'], release: string, quirks?: readonly string[]) => Contract;
 
-/** The last observation of each key: a later attempt replaces an earlier one. */
+/** Indexes observations by probe key. A later attempt replaces an earlier one. */
 export function seenOf(observations: readonly Observation[]): Responses {
   const byKey = new Map(observations.map((observation) => [observation.question.key, observation]));
   return { get: (key) => byKey.get(key), all: () => byKey.values() };
@@ -32,14 +32,14 @@ function contractIdOf(record: RunRecord): Contract['id'] {
   return named === 'playbook' ? 'playbook' : 'aisbf-0.99';
 }
 
-const cannotTell = (reason: string): TestResult => ({ status: 'unknown', code: 'inconclusive', reason, evidence: [], data: {} });
+const inconclusive = (reason: string): TestResult => ({ status: 'unknown', code: 'inconclusive', reason, evidence: [], data: {} });
 
-const words = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** In a run that was cut off, what was still to be asked is not a result; a failure already seen stays one. */
+/** Marks a test case as not evaluated because the run ended before all its probes were sent. A failure with complete evidence is kept. */
 function afterInterruption(result: TestResult, missing: number, seen: Responses): TestResult {
-  const standsOnResponses = result.evidence.length > 0 && result.evidence.every((key) => seen.get(key) !== undefined);
-  if (result.status === 'fail' && standsOnResponses) return result;
+  const hasCompleteEvidence = result.evidence.length > 0 && result.evidence.every((key) => seen.get(key) !== undefined);
+  if (result.status === 'fail' && hasCompleteEvidence) return result;
   return {
     status: 'not-evaluated',
     code: 'withheld',
@@ -50,30 +50,31 @@ function afterInterruption(result: TestResult, missing: number, seen: Responses)
   };
 }
 
-/** A test case of a check that this version has, and its result is not known yet. */
-interface Open {
+/** A test case that still needs a result, with its check. */
+interface PendingCase {
   readonly check: Check;
   readonly cell: TestCase;
 }
 
-function resultOf({ check }: Open, replayed: Replayed<TestResult>, seen: Responses, whole: boolean): TestResult {
-  if (replayed.kind === 'threw') return cannotTell(`the check '${check.id}' failed while judging: ${words(replayed.error)}`);
+function resultOf({ check }: PendingCase, replayed: Replayed<TestResult>, seen: Responses, isRunComplete: boolean): TestResult {
+  if (replayed.kind === 'threw') return inconclusive(`the check '${check.id}' failed while judging: ${messageOf(replayed.error)}`);
   const { value, missing } = replayed;
-  return whole || missing === 0 ? value : afterInterruption(value, missing, seen);
+  return isRunComplete || missing === 0 ? value : afterInterruption(value, missing, seen);
 }
 
-/** Judges test cases over the responses of the record, as the run did: side by side, and round by round. */
-function resultsOf(open: readonly Open[], ctx: CheckContext, record: RunRecord, seen: Responses): ReadonlyMap<CaseId, TestResult> {
-  const whole = record.ended !== undefined && record.ended.interrupted === undefined;
+/** Replays the checks against the recorded responses as the run executed them: concurrently, round by round. */
+function resultsOf(pendingCases: readonly PendingCase[], ctx: CheckContext, record: RunRecord, seen: Responses): ReadonlyMap<CaseId, TestResult> {
+  const isRunComplete = record.ended !== undefined && record.ended.interrupted === undefined;
   const replayed = replayRounds(
-    open.map(({ check, cell }) => judgeCase(check, cell, ctx)),
+    pendingCases.map(({ check, cell }) => judgeCase(check, cell, ctx)),
     record.observations,
   );
-  return new Map(
-    open.flatMap((one, place) =>
-      replayed[place] === undefined ? [] : [[caseId(one.cell), resultOf(one, replayed[place], seen, whole)] as const],
-    ),
-  );
+  const results = new Map<CaseId, TestResult>();
+  pendingCases.forEach((pending, index) => {
+    const replay = replayed[index];
+    if (replay !== undefined) results.set(caseId(pending.cell), resultOf(pending, replay, seen, isRunComplete));
+  });
+  return results;
 }
 
 const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
@@ -88,10 +89,10 @@ export function withBasis(testCase: JudgedCase, seen: Responses): JudgedCase {
 }
 
 /**
- * Judges every planned test case of a record. Pure: the same record gives the same results. A check that throws, or one that this
- * version does not have, gives `unknown`; in a run that was cut off, test cases with requests not yet answered are `not-evaluated`.
+ * Computes the result of every planned test case from a run record, without sending anything. The result is `unknown` if the check throws
+ * or is not available, and `not-evaluated` if an interrupted run did not send all its probes.
  *
- * @param known what the run itself concluded, which need not be worked out again
+ * @param known results that the run has already computed
  */
 export function judgeRecord(
   record: RunRecord,
@@ -100,12 +101,10 @@ export function judgeRecord(
   known: ReadonlyMap<CaseId, TestResult> = new Map(),
 ): RunView {
   const { merged } = record;
-  if (merged !== undefined)
-    return mergedView(
-      record,
-      merged,
-      merged.parts.map((part) => judgeRecord(part, checks, contractOf)),
-    );
+  if (merged !== undefined) {
+    const partViews = merged.parts.map((part) => judgeRecord(part, checks, contractOf));
+    return mergedView(record, merged, partViews);
+  }
   const { cluster, seed } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
@@ -116,25 +115,25 @@ export function judgeRecord(
     ...omitUndefined({ soleCallers }),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
-  const all = seenOf(record.observations);
-  const seen = withoutRepeats(record, all);
-  const repeats = repeatsOf(record, ctx, all);
+  const seenWithRepeats = seenOf(record.observations);
+  const seen = withoutRepeats(record, seenWithRepeats);
+  const repeats = repeatsOf(record, ctx, seenWithRepeats);
   const byId = new Map(checks.map((check) => [check.id, check]));
   const results = new Map([...known, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
   const planned = record.planned?.cells ?? [];
-  const open = planned.flatMap((cell) => {
+  const pendingCases = planned.flatMap((cell) => {
     const check = byId.get(cell.check);
     return check === undefined || results.has(caseId(cell)) ? [] : [{ check, cell }];
   });
-  const judged = resultsOf(open, ctx, record, seen);
+  const judged = resultsOf(pendingCases, ctx, record, seen);
   const cases = planned.map((cell): JudgedCase => {
     const [id, check] = [caseId(cell), byId.get(cell.check)];
     const verdict =
       results.get(id) ??
       judged.get(id) ??
-      cannotTell(`there is no check '${cell.check}' here: it belongs to another version, or it is your own and its file was not found`);
-    const one = { id, cell, factors: factorsOf(cell, verdict), verdict };
-    return check === undefined ? one : withRepeats(one, repeats(check, cell));
+      inconclusive(`there is no check '${cell.check}' here: it belongs to another version, or it is your own and its file was not found`);
+    const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
+    return check === undefined ? testCase : withRepeats(testCase, repeats(check, cell));
   });
-  return { record, ctx, cells: withoutOwnDelays(cases, seen, record.ended?.observer).map((testCase) => withBasis(testCase, all)), seen };
+  return { record, ctx, cells: withoutOwnDelays(cases, seen, record.ended?.observer).map((testCase) => withBasis(testCase, seenWithRepeats)), seen };
 }

@@ -9,37 +9,37 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { JudgedCase } from './run-view.js';
 
-const isTold = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
+const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
 
-function resultAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, seen: Responses): readonly TestResult[] {
+function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, seen: Responses): readonly TestResult[] {
   try {
     const { value, missing } = replay(judgeAgain(check, testCase, ctx, nth), seen, notSent);
-    return value === undefined || missing > 0 || !isTold(value) ? [] : [value];
+    return value === undefined || missing > 0 || !isConclusive(value) ? [] : [value];
   } catch {
-    // What a check throws is told of its first result.
+    // An exception in the check is already reported in the first result.
     return [];
   }
 }
 
-/** Judges a test case as often as a run repeated it. What was not sent in the end, or told nothing, is left out. */
+/** Returns a function that judges each repetition of a test case in a run. Incomplete and inconclusive repetitions are omitted. */
 export function repeatsOf(
   { repeated = [] }: RunRecord,
   ctx: CheckContext,
   seen: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const times = repeated.map(({ nth, cells }) => ({ nth, cells: new Set(cells), ctx: contextAgain(ctx, nth) }));
+  const rounds = repeated.map(({ nth, cells }) => ({ nth, cells: new Set(cells), ctx: contextAgain(ctx, nth) }));
   return (check, testCase) =>
-    times.flatMap((one) => (one.cells.has(caseId(testCase)) ? resultAgain(check, testCase, one.ctx, one.nth, seen) : []));
+    rounds.flatMap((round) => (round.cells.has(caseId(testCase)) ? judgeRepetition(check, testCase, round.ctx, round.nth, seen) : []));
 }
 
-/** A test case passes where it always did. */
+/** Combines a result with its repetitions. The test case passes only if every attempt passed. */
 export function withRepeats(judged: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
-  if (repeats.length === 0 || !isTold(judged.verdict)) return judged;
+  if (repeats.length === 0 || !isConclusive(judged.verdict)) return judged;
   const all = [judged.verdict, ...repeats];
   const failures = all.filter(({ status }) => status === 'fail');
   return { ...judged, verdict: failures[0] ?? judged.verdict, attempts: { failed: failures.length, of: all.length } };
 }
 
-/** What came of a run's requests, without those that repeat others. */
+/** Hides the repeated requests from `all()`. They can still be fetched by key. */
 export const withoutRepeats = ({ repeated = [] }: RunRecord, seen: Responses): Responses =>
   repeated.length === 0 ? seen : { get: seen.get, all: () => [...seen.all()].filter(({ question }) => !isRepeat(question.key)) };

@@ -8,13 +8,13 @@ import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { CheckId } from './check-ids.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-/** Reading a judged view: test cases by check and place, and the data of their results. */
+/** These queries select the test cases of a judged run and read the data of their results. `cell` is the stored name for a test case. */
 
 type Data = BuiltInKind['data'] | ProbeData;
 type Names<D> = D extends unknown ? keyof D & string : never;
 type ValueOf<D, Name extends string> = D extends unknown ? (Name extends keyof D ? D[Name] : never) : never;
 
-/** Names of the fields that some check declares with values of that type. */
+/** The names of the data fields that some check declares with values of type `V`. */
 type Field<V> = { [Name in Names<Data>]: Extract<ValueOf<Data, Name>, V> extends never ? never : Name }[Names<Data>];
 
 /** Every code that a built-in check can give. */
@@ -97,41 +97,41 @@ export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]
 export const refusedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
   failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
 
-/** A server error that no provider made: the node's own, or that of a store which it needs. */
+/** True for a server error that came from the node or from a store that it needs, and not from a provider. */
 export const isNodesOwnError = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'internal-error', 'unexpected-status') &&
   testCase.basis?.status === 500 &&
   ['node', 'store', 'unknown'].includes(testCase.basis.author);
 
-/** Things by name, in their order; those without one are left out. */
-export function groupedBy<T>(things: readonly T[], nameOf: (thing: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
+/** Groups items by key and keeps their order. Items without a key are omitted. */
+export function groupedBy<T>(items: readonly T[], keyOf: (thing: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const thing of things) {
-    const name = nameOf(thing);
-    if (name === undefined) continue;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [thing]);
-    else group.push(thing);
+  for (const item of items) {
+    const key = keyOf(item);
+    if (key === undefined) continue;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
   }
   return groups;
 }
 
-/* Rules look at every node and every check in turn: without these, each look would go over all cells again. */
+// Rules query every node and every check in turn, so these indexes avoid repeated scans of all test cases.
 const byCheck = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
 const byProbedNode = oncePer((view: RunView) => groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)));
 
-const placeOf = oncePer((view: RunView) => new Map(view.cells.map(({ id }, at) => [id, at])));
+const indexById = oncePer((view: RunView) => new Map(view.cells.map(({ id }, at) => [id, at])));
 
-/** The test cases of those names, in the order of the run. */
-export function casesNamed(view: RunView, names: Iterable<CaseId>): readonly JudgedCase[] {
-  const places = [...new Set(names)].flatMap((name) => placeOf(view).get(name) ?? []);
-  return places.sort((a, b) => a - b).flatMap((at) => view.cells[at] ?? []);
+/** Returns the test cases with these ids, in the order of the run. */
+export function casesNamed(view: RunView, ids: Iterable<CaseId>): readonly JudgedCase[] {
+  const indexes = [...new Set(ids)].flatMap((name) => indexById(view).get(name) ?? []);
+  return indexes.sort((a, b) => a - b).flatMap((index) => view.cells[index] ?? []);
 }
 
-/** Nodes that this run looked at (not draining, not narrowed away), in the file's order. */
+/** Returns the nodes that this run probed (neither draining nor filtered out), in the order of the cluster file. */
 export const nodesOf = oncePer((view: RunView): readonly string[] => {
-  const looked = new Set(view.cells.map((testCase) => testCase.cell.node));
-  return view.ctx.cluster.nodes.filter((node) => node.drain === undefined && looked.has(node.id)).map((node) => node.id);
+  const probed = new Set(view.cells.map((testCase) => testCase.cell.node));
+  return view.ctx.cluster.nodes.filter((node) => node.drain === undefined && probed.has(node.id)).map((node) => node.id);
 });
 
 export const identityOf = (view: RunView, id: string | undefined): Identity | undefined =>
@@ -143,49 +143,49 @@ export const isUser = (view: RunView, id: string | undefined): boolean => identi
 export const casesOf = <Id extends string>(view: RunView, check: Id & (string extends Id ? unknown : CheckId)): readonly JudgedCase[] =>
   byCheck(view).get(check) ?? [];
 
-/** What nodes say of their own health; not: whether they serve every new connection. */
+/** Returns the test cases of the nodes' health endpoint, without those that test new connections. */
 export const healthCases = oncePer((view: RunView): readonly JudgedCase[] =>
   casesOf(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
 );
 
-/** Test cases asked of that very node, not through the balancer. */
+/** Returns the test cases that were sent directly to the node, and not through the balancer. */
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
 
-/** Checks that hold the matrix's chats against limits: a chat is judged by all of them together. */
-const LIMITS: readonly CheckId[] = ['latency', 'cost'];
+/** These checks compare the chats of route-matrix with limits. A chat is judged by all of them together. */
+const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
-/** Whether a test case is a chat of the matrix, or one against a limit. */
+/** True if the test case is a chat of route-matrix, or compares such a chat with a limit. */
 export const isChat = (testCase: JudgedCase): boolean =>
-  testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMITS);
+  testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
 
-/** Which chat it is, whatever check looks at it. */
-const chatName = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
+/** Returns a key that identifies a chat across checks. */
+const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
-/** The matrix's chats through that entry; one that came out well and breaks a limit is the test case that says so. */
+/** Returns the route-matrix chats through an entry. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
-  const own = casesOf(view, 'route-matrix').filter((testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined);
-  const broken = LIMITS.flatMap((check) => casesOf(view, check)).filter((testCase) => failed(testCase) && testCase.cell.entry === entry);
-  if (broken.length === 0) return own;
-  const byChat = new Map(broken.toReversed().map((testCase) => [chatName(testCase), testCase]));
-  return own.map((testCase) => (passed(testCase) ? (byChat.get(chatName(testCase)) ?? testCase) : testCase));
+  const matrixChats = casesOf(view, 'route-matrix').filter((testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined);
+  const overLimit = LIMIT_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => failed(testCase) && testCase.cell.entry === entry);
+  if (overLimit.length === 0) return matrixChats;
+  const byChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
+  return matrixChats.map((testCase) => (passed(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));
 }
 
 export const directChats = oncePer((view: RunView) => chats(view, 'direct'));
 
 const directChatsByNode = oncePer((view: RunView) => groupedBy(directChats(view), ({ cell }) => cell.node));
 
-/** The matrix's chats that were sent to that node directly. */
+/** Returns the route-matrix chats that were sent directly to the node. */
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
-const probeName = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
-const directChatsByRequest = oncePer((view: RunView) => groupedBy(directChats(view), probeName));
+const requestKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
+const directChatsByRequest = oncePer((view: RunView) => groupedBy(directChats(view), requestKey));
 
 export const balancerChats = oncePer((view: RunView) => chats(view, 'balancer'));
 
 export const responsesCase = (view: RunView): JudgedCase | undefined =>
   casesOf(view, 'balancer-parity').find((testCase) => testCase.cell.part === 'answers');
 
-/** Of what the balancer sent to that node, as far as it is known: how much was asked, and how much failed. */
+/** Returns how many of the balancer's requests are known to have gone to the node, and how many of those failed. */
 export function balancerShare(view: RunView, node: string): { readonly failed: number; readonly of: number } {
   const responses = responsesCase(view);
   const share = responses === undefined ? undefined : map(responses, 'byNode')[node];
@@ -198,18 +198,18 @@ export const reachCases = (view: RunView): readonly JudgedCase[] =>
 export const acceptedCases = (view: RunView): readonly JudgedCase[] =>
   casesOf(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
 
-/** The same identity and route asked directly of the nodes. */
+/** Returns the chats with the same identity and route that were sent directly to the nodes. */
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  directChatsByRequest(view).get(probeName(testCase)) ?? [];
+  directChatsByRequest(view).get(requestKey(testCase)) ?? [];
 
-/** The node that answered, where the test case names one or the balancer's header did. */
+/** Returns the node that served the test case, if the test case or the balancer's header names it. */
 export const servedNode = (testCase: JudgedCase): string | undefined =>
   testCase.cell.node ?? testCase.factors.node ?? text(testCase, 'servedNode');
 
-/** Every provider a test case may have reached, as far as known; of a rotation that nobody could list, those that its response names. */
+/** Returns every provider that a test case may have reached. If a rotation's members are unknown, these are the ones its response names. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {
-  const one = testCase.factors.provider ?? text(testCase, 'provider');
-  if (one !== undefined) return [one];
+  const provider = testCase.factors.provider ?? text(testCase, 'provider');
+  if (provider !== undefined) return [provider];
   const candidates = testCase.factors.candidates ?? texts(testCase, 'candidates');
   if (candidates.length > 0) return candidates;
   const served = text(testCase, 'servedProvider');

@@ -7,16 +7,16 @@ import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** A shorter wait is no time limit. */
+/** A shorter wait is not taken for a timeout. */
 export const MIN_LIMIT_MS = 100;
 
-/** Fewer responses do not show that a wait is even. */
+/** This many responses are needed to show that the wait is constant. */
 const MIN_WAITS = 3;
 
 /** True if the balancer says that it has no node for the request. No node has received that request. */
 export const saysNoUpstream = ({ reading }: Responded): boolean => NO_UPSTREAM.test(reading.words);
 
-/** How long the balancer waits before it says that it has no node, if that is about the same time for most requests. */
+/** Returns how long the balancer waits before it reports that it has no node, if that time is about constant. */
 export function evenWaitMs(errors: readonly Responded[]): number | undefined {
   const waitsMs = errors.filter(saysNoUpstream).map(({ tookMs }) => tookMs);
   if (waitsMs.length < MIN_WAITS) return undefined;
@@ -27,7 +27,7 @@ export function evenWaitMs(errors: readonly Responded[]): number | undefined {
 export const classifyNoUpstream = (errors: readonly Responded[]): 'no-upstream' | 'no-upstream-after-wait' =>
   evenWaitMs(errors) === undefined ? 'no-upstream' : 'no-upstream-after-wait';
 
-/** Says which errors the balancer returns, as far as that chooses the first check. */
+/** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
 export type BalancerError = 'unknown-path' | 'no-upstream' | 'no-upstream-after-wait' | 'own-page' | 'one-path' | 'streams' | 'partly';
 
 /** @param scope which requests fail, if others succeed */
@@ -42,7 +42,7 @@ export function classifyBalancerErrors(errors: readonly Responded[], scope: Fail
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-/** The share of the errors through the balancer that nodes made. */
+/** Returns the fraction of the errors through the balancer that came from nodes. */
 export function shareOfNodeErrors(view: RunView): number {
   const errors = exchangesWith(view, 'balancer').filter(({ http }) => http.status >= 400);
   return errors.filter(({ reading }) => !reading.isFromGateway).length / Math.max(1, errors.length);
@@ -54,7 +54,7 @@ export interface Redirect {
   readonly address: string;
 }
 
-/** Where the balancer redirects to, if it redirects every request. */
+/** Returns the target of the balancer's redirects, if it redirects every request. */
 export const balancerRedirect = oncePer((view: RunView): Redirect | undefined => {
   const exchanges = exchangesWith(view, 'balancer');
   const { request, http } = exchanges.findLast((exchange) => exchange.request.path !== '/') ?? exchanges[0] ?? {};

@@ -8,10 +8,10 @@ import type { Observation } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS, showsResponsiveNode, showsStandstill } from '../../patterns/standstills.js';
 
-/** After a node goes on, it needs at most this long for the requests that were queued. */
+/** After a stalled node resumes, it needs at most this long for the requests that were queued. */
 export const CATCH_UP_MS = 2000;
 
-/** A side probe is sent after a second and must wait another one, so it cannot show a shorter standstill. */
+/** The probe that detects a stall is sent after 1 second and must wait for another second, so it cannot detect a shorter stall. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
 export type HttpObservation = Observation & { readonly question: HttpRequest };
@@ -23,17 +23,17 @@ export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + dur
 
 export const placeOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
-/** True if both requests were under way at once and may have gone to the same node. */
+/** True if both requests were in flight at the same time and may have gone to the same node. */
 export function mayHaveMet(first: HttpObservation, second: HttpObservation): boolean {
   const mayShareNode = [first, second].some(({ question }) => question.to.kind === 'balancer') || placeOf(first) === placeOf(second);
   return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
 }
 
-/** True if a symptom that shows on these nodes is not one node's own. */
+/** True if these requests went to more than one target, so that their symptom is not specific to one node. One is enough in a 1-node cluster. */
 export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
   observations.length > 0 && unique(observations.map(placeOf)).length >= Math.min(2, nodesOf(view).length);
 
-/** A provider that was slow in every call, and during whose calls nodes served nobody. */
+/** A provider that was slow in every call, and during whose calls the nodes served no other request. */
 export interface BlockingProvider {
   readonly provider: string;
   /** These chats called the provider directly and were not streamed. */
@@ -42,7 +42,7 @@ export interface BlockingProvider {
 
 const isQuick = ({ outcome, durationMs }: Observation): boolean => outcome.kind === 'answered' && durationMs < SLOW_CHAT_MS;
 
-/** Only a completion or a time-out measures how long a provider takes. */
+/** Only a completion or a timeout measures how long a provider takes. */
 function measuresProvider({ question, outcome }: HttpObservation): boolean {
   if (question.chat?.kind !== 'direct' || question.chat.stream === true || question.to.kind === 'neighbour') return false;
   return outcome.kind === 'unanswered' ? isTimeout(outcome.class) : readResponse(question, outcome).meaning.code === 'completed';
@@ -50,10 +50,10 @@ function measuresProvider({ question, outcome }: HttpObservation): boolean {
 
 const promptOf = ({ question: { body } }: HttpObservation): string => JSON.stringify(isPlainObject(body) ? body['messages'] : body);
 
-/** Returns the providers for which nodes were seen to stand still. A provider that only queued behind another one is not among them. */
+/** Returns the providers whose calls stalled whole nodes. A provider whose calls only queued behind another one's is not included. */
 export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
-  // A node also stands still while it waits for a store, and every provider looks slow then.
+  // A node also stalls while it waits for a store, and every provider looks slow then.
   if (!sent.some(showsStandstill) || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
   // The response cache serves a repeated prompt, so only the first chat with each prompt reached the provider.
   const firstChats = uniqBy(

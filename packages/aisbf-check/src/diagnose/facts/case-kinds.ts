@@ -14,7 +14,7 @@ import { oncePer } from '../../model/once.js';
 import { isBlocked } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
-/** Questions about what a single test case tests, and how it failed. */
+/** These predicates classify a single test case by what it tests and how it failed. */
 
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 
@@ -39,7 +39,7 @@ export const isBalancerReads = ({ cell }: JudgedCase): boolean => cell.part === 
 /** True if the test case checks that the balancer sends requests to a node. */
 export const isBalancerReach = ({ cell }: JudgedCase): boolean => cell.part === 'reach';
 
-/** The chats of the route matrix through the balancer, and the reads through it. */
+/** Returns the test cases of the traffic through the balancer: the route-matrix chats and the reads. */
 export const balancerTraffic = oncePer(
   (view: RunView): ReadonlySet<JudgedCase> => new Set([...balancerChats(view), responsesCase(view) ?? []].flat()),
 );

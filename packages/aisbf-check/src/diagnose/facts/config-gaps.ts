@@ -3,7 +3,7 @@ import { directChatsOn, passed, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { type ConfigItem, declaredItems, itemName, type NodeListings, nodeListings, stateOn } from './node-listings.js';
 
-/** Items that declared routes need, and that the same nodes lack while other nodes have them. */
+/** Providers, rotations or autoselects that declared routes need, and that one set of nodes lacks while other nodes have them. */
 export interface ConfigGap {
   /** `isEmpty` is true if a lacking node has the item without members. */
   readonly items: readonly (ConfigItem & { readonly isEmpty: boolean })[];
@@ -14,7 +14,7 @@ export interface ConfigGap {
   readonly routes: readonly string[];
 }
 
-/** The item, and what the node's own listings name below it. A member that only another node names is no need of this node. */
+/** Returns the item and, recursively, its members as this node lists them. Members that only other nodes list are not needed here. */
 function neededOn(listings: NodeListings, item: ConfigItem): readonly ConfigItem[] {
   if (item.kind === 'provider' || stateOn(listings, item) !== 'usable') return [item];
   if (item.kind === 'rotation')
@@ -23,31 +23,31 @@ function neededOn(listings: NodeListings, item: ConfigItem): readonly ConfigItem
   return [item, ...rotations.flatMap((id) => neededOn(listings, { kind: 'rotation', id }))];
 }
 
-interface Lack {
+interface MissingItem {
   readonly node: string;
   readonly route: string;
   readonly item: ConfigItem;
   readonly isEmpty: boolean;
 }
 
-function lacksOn(view: RunView, listings: NodeListings): readonly Lack[] {
+function missingItemsOn(view: RunView, listings: NodeListings): readonly MissingItem[] {
   const { node } = listings;
   const hasCompleted = (route: string): boolean => directChatsOn(view, node).some((chat) => chat.cell.route === route && passed(chat));
   return declaredItems(view).flatMap(({ route, item: called }) =>
     neededOn(listings, called).flatMap((item) => {
       const state = stateOn(listings, item);
-      // A completed chat refutes the listing for the item that it called, but not for a member, which the node may have passed over.
+      // A completed chat proves that the called item exists. It proves nothing about a member, which the node may have skipped.
       const isLacking = (state === 'missing' || state === 'empty') && !(item === called && hasCompleted(route));
       return isLacking ? { node, route, item, isEmpty: state === 'empty' } : [];
     }),
   );
 }
 
-function gapOfItem(view: RunView, lacks: readonly Lack[]): readonly ConfigGap[] {
+function gapOfItem(view: RunView, lacks: readonly MissingItem[]): readonly ConfigGap[] {
   const [first] = lacks;
   if (first === undefined) return [];
   const isEmpty = lacks.some((lack) => lack.isEmpty);
-  // Without a global token no node shows members, so a node that names the item has it.
+  // Nodes show members only to a global token. Without one, a node that lists the item counts as having it.
   const states = isEmpty ? ['usable'] : ['usable', 'listed'];
   const having = nodeListings(view).flatMap((listings) => (states.includes(stateOn(listings, first.item)) ? listings.node : []));
   if (having.length === 0) return [];
@@ -63,7 +63,7 @@ function gapOfItem(view: RunView, lacks: readonly Lack[]): readonly ConfigGap[] 
 
 /** Returns the items that declared routes need and only some nodes have. A node without one is wrong even if most nodes lack it. */
 export function configGaps(view: RunView): readonly ConfigGap[] {
-  const lacks = nodeListings(view).flatMap((listings) => lacksOn(view, listings));
+  const lacks = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
   const gaps = Object.values(groupBy(lacks, ({ item }) => itemName(item))).flatMap((ofItem) => gapOfItem(view, ofItem));
   return Object.values(groupBy(gaps, ({ lacking }) => JSON.stringify(lacking))).flatMap((group) =>
     group[0] === undefined

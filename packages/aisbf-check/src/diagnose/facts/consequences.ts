@@ -19,9 +19,9 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** What follows from a cause without being a cause: shared by the rules. */
+/** These functions find the test cases that are only side effects of a fault, so that a rule can mark them as explained. */
 
-/** Not judged, or not to be told, because something else was in the way. Not: an effect, the budget, an interruption. */
+/** True if another failure kept the test case from reaching a result. A missing permission, the budget and an interruption do not count. */
 export function isBlocked(testCase: JudgedCase): boolean {
   const { status } = testCase.verdict;
   if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
@@ -34,15 +34,15 @@ export function isBlocked(testCase: JudgedCase): boolean {
   );
 }
 
-/** A stream that came at once, where every response is held for longer than such a stream takes elsewhere: it was complete by then. */
+/** True if a stream arrived in one piece because responses are delayed by `heldMs`, which is longer than the stream takes elsewhere. */
 export const isStreamWithin = (testCase: JudgedCase, heldMs: number): boolean =>
   failedWith(testCase, 'buffered') && count(testCase, 'elsewhereMs') <= heldMs;
 
-/** Test cases of other nodes that had nobody left to agree with. */
+/** Returns the test cases that are inconclusive because no other node was left to compare with. */
 export const withoutPeers = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => hasCode(testCase, 'inconclusive') && text(testCase, 'because') === 'nobody-to-compare-with');
 
-/** Everything on a node that did not pass, the balancer's reach of it included, and those that could not be compared with it. */
+/** Returns the failed and blocked test cases of a node, including the balancer's reach of it, and those left without a node to compare with. */
 export const failingOn = (view: RunView, node: string): readonly JudgedCase[] => [
   ...directCasesOn(view, node).filter((testCase) => failed(testCase) || isBlocked(testCase)),
   ...reachCases(view).filter((testCase) => testCase.cell.node === node && (failed(testCase) || isBlocked(testCase))),
@@ -50,22 +50,22 @@ export const failingOn = (view: RunView, node: string): readonly JudgedCase[] =>
 ];
 
 /**
- * Failing test cases asked through the balancer that a fault of `node` accounts for: served by it as the header says; without a header, those
- * that failed in the way (`suits`) in which the same ask fails there.
+ * Returns the chats through the balancer that a fault of `node` explains: those that are blocked or whose failure `matchesFault`. If a header
+ * names the serving node, it must be this one. Without that header, a blocked chat counts only if it does not pass directly on the node.
  */
-export function throughBalancer(view: RunView, node: string, suits: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
+export function throughBalancer(view: RunView, node: string, matchesFault: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
   return balancerChats(view).filter((testCase) => {
     if (!didNotPass(testCase)) return false;
     const served = servedNode(testCase);
-    if (served !== undefined) return served === node && (suits(testCase) || isBlocked(testCase));
+    if (served !== undefined) return served === node && (matchesFault(testCase) || isBlocked(testCase));
     if (text(testCase, 'servedRaw') !== undefined) return false;
     return failed(testCase)
-      ? suits(testCase)
+      ? matchesFault(testCase)
       : isBlocked(testCase) && sameChatOnEachNode(view, testCase).some((twin) => twin.cell.node === node && didNotPass(twin));
   });
 }
 
-/** The same ask fails with the same code on that node, or a chat through a gateway dies where the node gives no answer. */
+/** Returns a predicate: the same chat, sent directly to the node, fails with the same code or gets no response. */
 export const likeItsTwinOn =
   (view: RunView, node: string) =>
   (testCase: JudgedCase): boolean =>
@@ -73,22 +73,22 @@ export const likeItsTwinOn =
       (twin) => twin.cell.node === node && failed(twin) && (twin.verdict.code === testCase.verdict.code || hasCode(twin, 'no-answer')),
     );
 
-/** Whether failures among the balancer's answers fall to these nodes: by name, or by a share that fits where no header names them. */
+/** Returns the test case of the reads through the balancer if these nodes explain its failures: by name, or else by a plausible failure rate. */
 export function responsesFallTo(view: RunView, nodes: readonly string[]): readonly JudgedCase[] {
   const testCase = responsesCase(view);
   if (testCase === undefined || !failedWith(testCase, 'balancer-failed')) return [];
   const byNode = map(testCase, 'byNode');
   const failing = Object.keys(byNode).filter((node) => numberIn(byNode[node], 'failed') > 0);
   if (failing.length > 0) {
-    const sick = (node: string): boolean => nodes.includes(node) || directCasesOn(view, node).some(failed);
-    return failing.some((node) => nodes.includes(node)) && failing.every(sick) ? [testCase] : [];
+    const isFaulty = (node: string): boolean => nodes.includes(node) || directCasesOn(view, node).some(failed);
+    return failing.some((node) => nodes.includes(node)) && failing.every(isFaulty) ? [testCase] : [];
   }
   const share = count(testCase, 'failed') / Math.max(1, count(testCase, 'of'));
   const expected = nodes.length / Math.max(1, nodesOf(view).length);
   return share <= Math.min(1, expected * 1.5) ? [testCase] : [];
 }
 
-/** Cache reads that had no good writer but these, or failed on what these wrote. */
+/** Returns the cache reads that had no working writer, or that missed an entry written by one of these nodes. */
 export const readsFrom = (view: RunView, nodes: readonly string[]): readonly JudgedCase[] =>
   casesOf(view, 'shared-cache').filter(
     (testCase) =>

@@ -4,21 +4,21 @@ import { failedWith, texts } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
 
-/** What is missing where only the end of a stream is. */
-const ENDS: readonly string[] = ['no-last-chunk', 'no-terminator'];
+/** These defects mean that only the end of a stream is missing. */
+const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator'];
 
 const isStream = ({ http }: Responded): boolean =>
   http.status === 200 && http.headers['content-type']?.startsWith('text/event-stream') === true;
 
-/** A stream that began well and ended too early. */
+/** True if the test case failed because a well-formed stream was truncated. */
 export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
   if (!failedWith(testCase, 'garbage')) return false;
   const defects = texts(testCase, 'defects');
-  if (defects.length > 0) return defects.every((defect) => ENDS.includes(defect));
+  if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));
   const exchange = decisiveExchange(view, testCase);
   if (exchange === undefined || !isStream(exchange)) return false;
   const { body } = exchange.http;
-  // What ends in the middle of a line has none that is malformed.
+  // The last partial line is dropped, so that it does not count as malformed.
   const { finished, malformed, error } = readStream(body.slice(0, body.lastIndexOf('\n') + 1));
   return error === undefined && (exchange.http.incomplete === true || (!finished && malformed === undefined));
 }

@@ -1,9 +1,9 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { unique } from '../../judge/result-queries.js';
 
-/** An error message has one of these classes, regardless of the component that returned it. */
+/** Classifies error messages by their cause, regardless of the component that returned them. */
 
-/** How the clients in a node quote a provider's status: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
+/** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()(\d{3})/;
 
 /** The client library httpx appends this link to every status that it reports. */
@@ -39,12 +39,12 @@ const CLASSES = [
 export type QuotedErrorClass = (typeof CLASSES)[number]['id'];
 
 /** Nodes say this for many causes, so it does not contradict an error that names one. */
-const VAGUE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
+const VAGUE_MESSAGE = /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|)$|\(char \d+\)$|^No valid JSON|:$/;
 
 /** Returns the error message of a response. A rotation that no member served reports the error of its last attempt. */
 export const errorTextOf = ({ reading }: Exchange): string => (reading.meaning.lastError ?? reading.words).replace(HELP_LINK, '');
 
-/** The status of a provider, as a node quotes it. 0 if it quotes none. */
+/** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
 export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
 
 export function classifyError(text: string): QuotedErrorClass | undefined {
@@ -52,20 +52,20 @@ export function classifyError(text: string): QuotedErrorClass | undefined {
   return CLASSES.find((one) => ('status' in one && one.status === status) || one.words.test(text))?.id;
 }
 
-/** Only a provider's words about a key are about a node's API key. Anyone else means the token of our request. */
+/** An error about a key refers to the node's API key only if a provider wrote it. Otherwise it refers to the token of the probe. */
 function classOf(error: Exchange): QuotedErrorClass | undefined {
   const id = classifyError(errorTextOf(error));
   return id === 'api-key' && error.reading.author !== 'provider' ? undefined : id;
 }
 
-/** The class of most errors that say anything, with the errors of that class. Undefined if there is no such majority. */
+/** Returns the class that most of the specific (not vague) errors have, with those errors. Returns undefined if no class has a majority. */
 export function prevailingClass<Error extends Exchange>(
   errors: readonly Error[],
 ): { readonly id: QuotedErrorClass; readonly errors: readonly Error[] } | undefined {
-  const telling = errors.filter((error) => !VAGUE.test(errorTextOf(error)));
-  const classes = telling.map(classOf);
-  const id = unique(classes).find((one) => 2 * classes.filter((other) => other === one).length > telling.length);
-  return id && { id, errors: telling.filter((_, index) => classes[index] === id) };
+  const specific = errors.filter((error) => !VAGUE_MESSAGE.test(errorTextOf(error)));
+  const classes = specific.map(classOf);
+  const id = unique(classes).find((one) => 2 * classes.filter((other) => other === one).length > specific.length);
+  return id && { id, errors: specific.filter((_, index) => classes[index] === id) };
 }
 
 /** True for the response that a node sends after an exception that nothing caught. Only its log has the reason. */

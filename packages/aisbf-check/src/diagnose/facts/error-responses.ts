@@ -8,7 +8,7 @@ import { decisiveExchange } from './gateway-responses.js';
 
 const MAX_QUOTATION_LENGTH = 160;
 
-/** UTF-8 decoding puts this character in the place of bytes that are no text. */
+/** UTF-8 decoding replaces invalid bytes with this character. */
 const REPLACEMENT_CHARACTER = '\ufffd';
 /** The first bytes of gzip, decoded as text. */
 const GZIP_SIGNATURE = '\u001f\ufffd\u0008';
@@ -17,7 +17,7 @@ const GZIP_SIGNATURE = '\u001f\ufffd\u0008';
 export interface QuotedResponse {
   readonly status: number;
   readonly body: 'text' | 'empty' | 'binary' | 'compressed';
-  /** What it says, if the body is text. */
+  /** The shortened message, if the body is text. */
   readonly quotation?: string;
   readonly server: string | undefined;
 }
@@ -32,18 +32,15 @@ function quote(exchange: Responded): QuotedResponse {
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
 
-/**
- * The response that came most often, and how often it came. Errors that name a cause go before vague ones. Of equally frequent responses, the
- * earliest is taken.
- */
+/** Returns the most frequent response and its count. Errors that name a cause are preferred to vague ones, and the earliest wins a tie. */
 export function mostFrequentResponse(exchanges: readonly Responded[]): (QuotedResponse & { readonly count: number }) | undefined {
-  const telling = prevailingClass(exchanges)?.errors ?? exchanges;
-  const groups = groupedBy(telling.map(quote), (response) => JSON.stringify(response));
+  const preferred = prevailingClass(exchanges)?.errors ?? exchanges;
+  const groups = groupedBy(preferred.map(quote), (response) => JSON.stringify(response));
   const largest = maxBy([...groups.values()], (group) => group.length);
   return largest?.[0] && { ...largest[0], count: largest.length };
 }
 
-/** The decisive responses of these results, where they are errors or could not be parsed. */
+/** Returns the response that decided each test case, if it is an error or could not be parsed. */
 export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly Responded[] =>
   cases.flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);

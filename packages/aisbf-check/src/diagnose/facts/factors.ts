@@ -3,11 +3,11 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
-/** Factors that attribution counts over, in the order in which equals are named. */
+/** A factor is a variable by which test cases are compared, and a level is one of its values. This order breaks ties between suspects. */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
-const aboutAllEnvironments: readonly string[] = ['declared', 'strays'];
-const withoutLevels: readonly FactorName[] = ['store', 'setting', 'everything'];
+const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly string[] = ['declared', 'strays'];
+const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
 
 /** A later step of a spec may fail on another node than the one where its test began. */
 function onlyFailingNode(testCase: JudgedCase): string | undefined {
@@ -15,48 +15,48 @@ function onlyFailingNode(testCase: JudgedCase): string | undefined {
   return another === undefined && target !== 'balancer' ? target : undefined;
 }
 
-/** The levels of a factor that a test case has; several where a rotation may reach several providers, none where it has none. */
+/** Returns the test case's levels of a factor, such as its node. There may be none, or several if a rotation can reach several providers. */
 export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
-  const one = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
+  const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
     case 'node':
-      return one(text(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servedNode(testCase));
+      return toList(text(testCase, 'faultyNode') ?? onlyFailingNode(testCase) ?? servedNode(testCase));
     case 'identity':
-      return one(testCase.cell.identity);
+      return toList(testCase.cell.identity);
     case 'route':
-      return one(testCase.cell.route);
+      return toList(testCase.cell.route);
     case 'entry':
-      return one(testCase.cell.entry);
+      return toList(testCase.cell.entry);
     case 'vantage':
-      return one(testCase.cell.vantage);
+      return toList(testCase.cell.vantage);
     case 'spec':
-      return one(testCase.cell.part);
+      return toList(testCase.cell.part);
     case 'provider':
       return providersOf(testCase);
     case 'environment':
-      return one(
-        text(testCase, 'environment') ?? (aboutAllEnvironments.includes(testCase.cell.part ?? '') ? undefined : testCase.cell.part),
+      return toList(
+        text(testCase, 'environment') ?? (PARTS_ABOUT_ALL_ENVIRONMENTS.includes(testCase.cell.part ?? '') ? undefined : testCase.cell.part),
       );
     default:
       return ['*'];
   }
 }
 
-/** Whether all suspects take part in a test case; of several of one factor, any. Stores, settings and everything take part in all. */
+/** True if the test case involves a suspect of each factor. Stores, settings and "everything" are involved in every test case. */
 export function takesPart(testCase: JudgedCase, suspects: readonly Suspect[]): boolean {
   const factors = new Set(suspects.map((suspect) => suspect.factor));
   return [...factors].every((factor) => {
-    if (withoutLevels.includes(factor)) return true;
+    if (GLOBAL_FACTORS.includes(factor)) return true;
     const named = suspects.filter((suspect) => suspect.factor === factor).map((suspect) => suspect.level);
     return levelsOf(testCase, factor).some((level) => named.includes(level));
   });
 }
 
-/** Whether a test case has a level of each of the suspects' factors at all: only then can it be said to lie inside or outside. */
+/** True if the test case has a level for each factor of the suspects. Only then is it known whether it involves them. */
 export const canTell = (testCase: JudgedCase, suspects: readonly Suspect[]): boolean =>
-  suspects.every(({ factor }) => withoutLevels.includes(factor) || levelsOf(testCase, factor).length > 0);
+  suspects.every(({ factor }) => GLOBAL_FACTORS.includes(factor) || levelsOf(testCase, factor).length > 0);
 
-const ownFields: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]>>> = {
+const FIELDS_BY_FACTOR: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]>>> = {
   node: ['node'],
   identity: ['identity'],
   route: ['route'],
@@ -69,12 +69,12 @@ const ownFields: Readonly<Partial<Record<FactorName, readonly (keyof TestCase)[]
 const nameFields = ['check', 'node', 'identity', 'route', 'entry', 'part', 'vantage'] as const satisfies readonly (keyof TestCase)[];
 export type NameField = (typeof nameFields)[number];
 
-/** What is left of a test case's name when the suspects' own fields are taken out: test cases that agree in these can be compared. */
+/** Returns the identifying fields of a test case that do not depend on the suspects. Test cases that agree in these are comparable. */
 export function fieldsWithout(suspects: readonly Suspect[]): readonly NameField[] {
-  const dropped = new Set(suspects.flatMap((suspect) => ownFields[suspect.factor] ?? []));
+  const dropped = new Set(suspects.flatMap((suspect) => FIELDS_BY_FACTOR[suspect.factor] ?? []));
   return nameFields.filter((field) => !dropped.has(field));
 }
 
-/** A test case's name by some of its fields only. */
+/** Returns a key for a test case from the given fields only. */
 export const nameBy = (fields: readonly NameField[], testCase: TestCase): string =>
   JSON.stringify(fields.map((field) => testCase[field] ?? null));

@@ -29,7 +29,7 @@ function concerns({ factor, level }: Suspect, { question, outcome }: Observation
 const concernsAll = ({ severity, culprits }: Finding): boolean =>
   severity !== 'warning' && culprits.some(({ factor }) => factor === 'store' || factor === 'everything');
 
-/** The test of the nodes' grants writes within a read-only transaction, and this error is its good result. */
+/** The test of the nodes' grants writes within a read-only transaction, so this error is its expected result. */
 const READ_ONLY_TRANSACTION = 'ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION';
 
 /** True if a healthy cluster fails the probe in this way. */

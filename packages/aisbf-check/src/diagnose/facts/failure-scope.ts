@@ -28,7 +28,7 @@ export function scopeOfErrors(errors: readonly Responded[], all: readonly Respon
   return isStream === undefined ? undefined : { by: 'streaming', isStream };
 }
 
-/** Says which of these chats fail. Undefined if all or none of them do. */
+/** Returns what distinguishes the failed chats from those that passed, or undefined if all or none failed. */
 export function scopeOfChats(view: RunView, chats: readonly JudgedCase[]): FailureScope | undefined {
   const exchangesOf = (cases: readonly JudgedCase[]) => cases.flatMap((testCase) => decisiveExchange(view, testCase) ?? []);
   const [errors, others] = [exchangesOf(chats.filter(failed)), exchangesOf(chats.filter(passed))];

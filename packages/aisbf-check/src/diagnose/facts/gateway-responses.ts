@@ -7,32 +7,32 @@ import type { Observation } from '../../model/observation.js';
 import { oncePer } from '../../model/once.js';
 
 /**
- * Who made a response: a node, or something in front of it. What a balancer or a proxy says by itself is no failure of a node, an identity, a route or
- * a provider.
+ * These functions help to find who produced a response: a node, or a gateway (balancer or proxy) in front of it. An error that a gateway
+ * produces is no failure of a node, an identity, a route or a provider.
  */
 
-const withAuthors = (observations: Iterable<Observation>): readonly Responded[] =>
+const attributableExchanges = (observations: Iterable<Observation>): readonly Responded[] =>
   httpExchanges(observations)
     .filter(hasResponse)
     .filter(({ request }) => showsAuthor(request));
 
-const exchangesByPlace = oncePer((view: RunView) =>
+const exchangesByTarget = oncePer((view: RunView) =>
   groupedBy(
-    withAuthors(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs),
+    attributableExchanges(view.seen.all()).toSorted((a, b) => a.fromMs - b.fromMs),
     ({ request }) => destinationName(request.to),
   ),
 );
 
-/** All responses that came from a node's address, or from the `balancer`'s, in the order in which they were requested. */
-export const exchangesWith = (view: RunView, place: string): readonly Responded[] => exchangesByPlace(view).get(place) ?? [];
+/** Returns all responses from a target (a node id or `balancer`), in the order of their requests. */
+export const exchangesWith = (view: RunView, target: string): readonly Responded[] => exchangesByTarget(view).get(target) ?? [];
 
-/** The decisive response of a result. */
+/** Returns the request and response that decided a test case: the first item of its evidence. */
 export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): Responded | undefined {
   const observation = view.seen.get(evidence[0] ?? '');
-  return observation === undefined ? undefined : withAuthors([observation])[0];
+  return observation === undefined ? undefined : attributableExchanges([observation])[0];
 }
 
-/** Whether something in front of the nodes made the decisive responses of these results, as far as they tell. */
+/** True if a gateway produced all deciding responses whose origin is known, and there is at least one. */
 export function areMadeByGateway(cases: readonly JudgedCase[]): boolean {
   const authors = cases.flatMap(({ basis }) => (basis?.status === undefined || basis.author === 'unknown' ? [] : basis.author));
   return authors.length > 0 && authors.every((author) => author === 'balancer' || author === 'proxy');

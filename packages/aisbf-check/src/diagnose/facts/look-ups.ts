@@ -22,34 +22,34 @@ import { isBlocked, readsFrom, responsesFallTo, withoutPeers } from './consequen
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
 
-/** What shows that a node cannot look up tokens, users and their settings in its database, or waits for a store. */
+/** These functions find the signs that a node cannot look up tokens, users and settings in its database, or is waiting for a store. */
 
 export const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || failedWith(testCase, 'too-slow');
 
-/** Its own failure, not a refusal. */
+/** True if the node failed with a server error, as opposed to rejecting the request. */
 export const isServerError = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'internal-error') || (failedWith(testCase, 'unexpected-status') && count(testCase, 'status') >= 500);
 
-/** It fails, or waits for so long that nobody waits with it. */
+/** True if the request got a server or gateway error, no response, or a response that was too slow. */
 export const failsLike = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
-/** Checks whose every test case needs the database of a node. */
-const NEEDS_DATABASE: readonly CheckId[] = ['shared-database', 'revocation', 'config-convergence', 'same-user-config', 'dashboard-session'];
+/** Every test case of these checks needs the node's database. */
+const DATABASE_CHECKS: readonly CheckId[] = ['shared-database', 'revocation', 'config-convergence', 'same-user-config', 'dashboard-session'];
 
-/** For this a node has to look into its database: a token that is not in its own file, or what a user has saved. */
+/** True if the node must read its database: for a token that is not in its own file, or for something that a user has saved. */
 const needsDatabase = (view: RunView, { cell }: JudgedCase): boolean =>
-  NEEDS_DATABASE.some((id) => id === cell.check) ||
+  DATABASE_CHECKS.some((id) => id === cell.check) ||
   isUser(view, cell.identity) ||
   (cell.identity === undefined && cell.part?.startsWith('wrong-token') === true);
 
-/** Requests that failed, on any node, where a node must look into its database. */
+/** Returns the failed test cases, on any node, that need the database. */
 export const failedLookUps = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => needsDatabase(view, testCase) && (failsLike(testCase) || failedWith(testCase, 'login-failed')));
 
 /**
- * All that follows from a database that serves no node, or not every request of the nodes: failed look-ups, whatever else those nodes keep waiting
- * (released ones read their database for listings as well, and do nothing else meanwhile), and what could not be judged for it.
+ * Returns all test cases that a failing database explains: failed lookups, blocked test cases, and other slow requests to the same nodes.
+ * Released nodes also read the database for listings, and serve nothing else while they wait.
  */
 export function withoutDatabase(view: RunView): readonly JudgedCase[] {
   const failing = failedLookUps(view);
@@ -66,17 +66,17 @@ export function withoutDatabase(view: RunView): readonly JudgedCase[] {
   ];
 }
 
-/** The same, but only if some look-up has failed. */
+/** Like {@link withoutDatabase}, but returns nothing unless a lookup has failed. */
 export const effectsOfFailedLookUps = (view: RunView): readonly JudgedCase[] =>
   failedLookUps(view).length === 0 ? [] : withoutDatabase(view);
 
 const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
 
-/** What cannot be told of caches while Redis itself is not well. */
+/** Returns the cache test cases that cannot be evaluated while Redis is failing. */
 export const untestedCache = (view: RunView): readonly JudgedCase[] =>
   REDIS_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => isBlocked(testCase) || hasCode(testCase, 'store-unreachable'));
 
-/** The store that gave a test case no response: a check of the cache may read the database first, to know what to look for. */
+/** Returns the store that did not respond to a test case. A cache check may read the database first, so the check alone does not decide. */
 export function silentStore(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
   return (
@@ -91,7 +91,7 @@ const healthyNodes = (view: RunView): ReadonlySet<string | undefined> =>
       .map((testCase) => testCase.cell.node),
   );
 
-/** The nodes whose failures a shared store can explain: not one that responded to nothing while another is healthy. */
+/** Returns the nodes whose failures a shared store can explain. A node that never responded while another one is healthy is excluded. */
 const dependentNodes = oncePer((view: RunView): ReadonlySet<string | undefined> => {
   const silent = healthyNodes(view).size === 0 ? undefined : silentPlaces(view.seen);
   return new Set(nodesOf(view).filter((node) => silent?.has(`node ${node}`) !== true));
@@ -101,8 +101,8 @@ const dependentCases = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter(({ cell: { node } }) => node === undefined || dependentNodes(view).has(node));
 
 /**
- * What comes too late or not at all because nodes wait for a store that keeps silent: anything, where all nodes are late alike (a released
- * node may not even answer for its health meanwhile), else chats of nodes that are healthy.
+ * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store. If all nodes are slow, that is any
+ * test case, because a released node may not even serve `/health` while it waits. Otherwise it is only chats on healthy nodes.
  */
 export function lateForStore(view: RunView): readonly JudgedCase[] {
   const late = dependentCases(view).filter((testCase) => isLate(testCase) || failedWith(testCase, 'gateway-error', 'balancer-failed'));
@@ -112,7 +112,7 @@ export function lateForStore(view: RunView): readonly JudgedCase[] {
   return late.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
 }
 
-/** The same, and what was not sent because chats got no response, or lacks such a chat. */
+/** Like {@link lateForStore}, but adds the test cases that were blocked because chats got no response. */
 export function waitingForStore(view: RunView): readonly JudgedCase[] {
   const late = lateForStore(view);
   return late.some(isChat)
@@ -120,15 +120,15 @@ export function waitingForStore(view: RunView): readonly JudgedCase[] {
     : late;
 }
 
-/** Without MySQL a node answers 500 to users, and to nobody else. */
+/** Returns the failed and blocked test cases of users, if none passed. Without MySQL a node returns 500 to users and to nobody else. */
 export function usersWithoutMysql(view: RunView): readonly JudgedCase[] {
-  // What we read of a user ourselves says nothing of the nodes.
+  // The tool reads a user's row directly from MySQL, so that test case is no evidence about the nodes.
   const users = view.cells.filter((testCase) => isUser(view, testCase.cell.identity) && testCase.cell.part !== 'row');
   if (users.some(passed)) return [];
   return users.filter((testCase) => failedWith(testCase, 'internal-error', 'unexpected-status', 'no-answer') || isBlocked(testCase));
 }
 
-/** A server error of every node in response to the same request, for which it reads the database. */
+/** True if every node returns a server error to this request, and the request needs the database. */
 export function isErrorOfEveryNode(view: RunView, testCase: JudgedCase): boolean {
   const isError = (one: JudgedCase): boolean => failedWith(one, 'internal-error', 'unexpected-status') && count(one, 'status') >= 500;
   if (testCase.cell.node === undefined || !isError(testCase) || !Object.values(neededStores(view, testCase)).flat().includes('mysql'))

@@ -17,11 +17,11 @@ export const STORE_OF_CHECK: ReadonlyMap<string, StoreName> = new Map([
   ['shared-cache', 'redis'],
 ]);
 
-/** The shared stores that a test case needs, by what needs them. */
+/** The shared stores that a test case needs, grouped by the reason. */
 export interface NeededStores {
-  /** What it is about. */
+  /** The stores that the check tests, or that its probes use. */
   readonly byCheck: readonly string[];
-  /** Where its node looks up the token. */
+  /** The stores in which the node looks up the token. */
   readonly byToken: readonly string[];
 }
 
@@ -40,14 +40,14 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
 }
 
 /**
- * The shared stores that a test case needs beside its node: that of its check's layer, those that its probes talk to, and MySQL for the token of
- * a user, which a node looks up there. A global token is in the node's own files.
+ * Returns the shared stores that a test case depends on: the store of its check, those that its probes use, and MySQL for a user's token.
+ * A global token needs no store, because it is in the node's own files.
  */
 export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
-  const own = STORE_OF_CHECK.get(cell.check);
+  const checkStore = STORE_OF_CHECK.get(cell.check);
   const probed = verdict.evidence.flatMap((key) => {
-    const seen = view.seen.get(key);
-    return seen === undefined ? [] : storesIn(seen.question);
+    const observation = view.seen.get(key);
+    return observation === undefined ? [] : storesIn(observation.question);
   });
-  return { byCheck: unique([...(own === undefined ? [] : [own]), ...probed]), byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [] };
+  return { byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]), byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [] };
 }

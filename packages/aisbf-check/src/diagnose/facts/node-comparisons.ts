@@ -17,7 +17,7 @@ import { isOnTokenCheckingNode } from './node-of-case.js';
 import { sickNodes } from './node-states.js';
 import { areNodesOwn } from './partial-failures.js';
 
-/** Questions about how the same test case came out on each node. */
+/** These predicates compare the results of the same test case across nodes. */
 
 const requestOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
@@ -39,7 +39,7 @@ export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean 
   return 2 * votes.filter(passed).length > votes.length;
 }
 
-/** True if the test case failed in each of its attempts or, if it was not repeated, on each of several nodes. */
+/** True if the test case failed in every attempt or, if it was not repeated, on every node of a cluster with several. */
 export const failsRepeatedly = (view: RunView, testCase: JudgedCase): boolean =>
   testCase.attempts === undefined
     ? nodesOf(view).length > 1 && sameCaseOnEachNode(view, testCase).every(failed)

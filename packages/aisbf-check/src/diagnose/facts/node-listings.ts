@@ -80,7 +80,7 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   };
 }
 
-/** The listings of every node of the run. */
+/** Returns the providers, rotations and autoselects that each node of the run listed. */
 export const nodeListings = oncePer((view: RunView): readonly NodeListings[] => nodesOf(view).map((node) => listingsOfNode(view, node)));
 
 /** Returns the state of an item on a node. `listed` means that the node names it, but did not show its members. */
@@ -92,7 +92,7 @@ export function stateOn(listings: NodeListings, item: ConfigItem): 'usable' | 'l
   return item.kind === 'provider' ? 'usable' : 'listed';
 }
 
-/** The kinds of which no node that served its public page lists a single item. */
+/** Returns the kinds of item that are absent from the public page of every node that served it. */
 export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][] {
   const pages = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   const kinds = ['provider', 'rotation', 'autoselect'] as const;

@@ -6,7 +6,7 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { nodesOnOtherDatabase, nodesWithAuthSignal, openNodes, sickNodes, unreachableNodes } from './node-states.js';
 import { patternAt, seriesAt } from './shown-patterns.js';
 
-/** Questions about the node that a test case was sent to. */
+/** These predicates describe the state of the node that a test case was sent to. */
 
 const tokenCheckingNodes = oncePer((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
@@ -33,6 +33,6 @@ const nodesStoppedDirectly = oncePer((view: RunView): ReadonlySet<string> => {
   return new Set(nodesOf(view).filter((node) => failurePatternOf(directSamples(node))?.pattern === 'stopped'));
 });
 
-/** The pattern in which requests to the node fail, if they show one. */
+/** Returns the pattern in which requests to the node fail, if there is one. */
 export const nodePatternOf = (view: RunView, testCase: JudgedCase): PatternName | undefined =>
   isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : patternAt(view, 'node', testCase.cell.node);

@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
 import { overProvider } from './over-provider.js';
 
-/** The error that a result rests on, as it was said. */
+/** Returns the status and body of the error response that decided a test case, if there is one. */
 function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
   const http = decisiveExchange(view, testCase)?.http;
   return http === undefined || http.status < 400 ? [] : [`${http.status} ${http.body}`];
@@ -11,9 +11,9 @@ function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
 
 const needsNoProvider = ({ factors }: JudgedCase): boolean => factors.provider === undefined && factors.candidates === undefined;
 
-/** Whether a node returns the same error where it needs no provider: then it is no sign that this provider is out of its reach. */
+/** True if the node returns the same errors to requests that need no provider. They are then no evidence that it cannot reach this provider. */
 export function isOwnError(view: RunView, node: string, provider: string): boolean {
-  const own = new Set(
+  const errorsWithoutProvider = new Set(
     directCasesOn(view, node)
       .filter((testCase) => failed(testCase) && needsNoProvider(testCase))
       .flatMap((testCase) => errorOf(view, testCase)),
@@ -21,5 +21,5 @@ export function isOwnError(view: RunView, node: string, provider: string): boole
   const errors = overProvider(view, provider, node)
     .filter(failed)
     .flatMap((testCase) => errorOf(view, testCase));
-  return errors.length > 0 && errors.every((error) => own.has(error));
+  return errors.length > 0 && errors.every((error) => errorsWithoutProvider.has(error));
 }

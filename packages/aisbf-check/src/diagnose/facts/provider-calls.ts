@@ -20,25 +20,25 @@ const callsByProvider = oncePer((view: RunView) =>
   ),
 );
 
-/** Every direct chat over a provider that a node responded to, from any check. */
+/** Returns every direct chat with a provider that a node responded to, from any check. */
 export const callsTo = (view: RunView, provider: string): readonly Responded[] => callsByProvider(view).get(provider) ?? [];
 
 export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 
-/** Those for which the provider was called in vain. */
+/** Returns the calls that reached the provider and failed there. */
 export const failedCallsTo = (view: RunView, provider: string): readonly Responded[] =>
   callsTo(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
 export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
 
-/** The status of the provider that all of these failures quote. */
+/** Returns the provider's HTTP status if all these failures quote the same one. */
 export function commonStatusOf(failures: readonly Exchange[]): number | undefined {
   const [status, ...others] = unique(failures.map(providerStatusOf));
   return status !== 0 && others.length === 0 ? status : undefined;
 }
 
-/** Causes that no waiting ends, by the provider's own status or words. */
-const CAUSES = [
+/** These permanent causes are recognized by the provider's status or message. Retrying does not help with them. */
+const PERMANENT_CAUSES = [
   { id: 'quota', status: 402, words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance/i },
   { id: 'model', words: /model_not_found|model\b.{0,80}\b(not found|does not exist|decommissioned|deprecated|retired)/i },
   // A wrong path gets the same status as an unknown model.
@@ -51,16 +51,13 @@ const CAUSES = [
   },
 ] as const;
 
-/** What all of these failures say; undefined where they name no cause. */
-export const causeIn = (failures: readonly Exchange[]): (typeof CAUSES)[number]['id'] | undefined =>
-  CAUSES.find(
-    (cause) =>
-      failures.length > 0 &&
-      failures.every(
-        (call) =>
-          ('status' in cause && providerStatusOf(call) === cause.status) || ('words' in cause && cause.words.test(call.reading.words)),
-      ),
-  )?.id;
+/** Returns the permanent cause that all these failures name, if there is one. */
+export function causeIn(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number]['id'] | undefined {
+  if (failures.length === 0) return undefined;
+  const namesCause = (call: Exchange, cause: (typeof PERMANENT_CAUSES)[number]): boolean =>
+    ('status' in cause && providerStatusOf(call) === cause.status) || ('words' in cause && cause.words.test(call.reading.words));
+  return PERMANENT_CAUSES.find((cause) => failures.every((call) => namesCause(call, cause)))?.id;
+}
 
 export const modelsOf = (calls: readonly Responded[]): readonly string[] =>
   unique(calls.flatMap(({ request: { body } }) => (isPlainObject(body) ? String(body['model']) : [])));

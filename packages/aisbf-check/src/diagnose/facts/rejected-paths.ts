@@ -3,7 +3,7 @@ import { groupedBy, isUser } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { exchangesWith } from './gateway-responses.js';
 
-/** With two workers, so many equal requests all reach the same one in less than 1% of runs. */
+/** With 2 workers, this many identical requests all reach the same worker in less than 1% of runs. */
 const MIN_REPEATS = 8;
 
 const isRejected = ({ reading }: Responded): boolean => reading.refusal === 'unknown-token';

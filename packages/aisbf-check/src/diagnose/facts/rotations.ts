@@ -3,8 +3,8 @@ import { responseView } from '../../contracts/http-response.js';
 import { directChats, failed, failedWith, providersOf, text, texts, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** Rotations as the nodes themselves list them, over all nodes that did; one entry for each node that lists one. */
-function listed(view: RunView): readonly (readonly Member[])[] {
+/** Returns the members of each rotation (a group of providers that stand in for each other), once for each node that listed it. */
+function listedRotations(view: RunView): readonly (readonly Member[])[] {
   const path = view.ctx.contract.endpoints.rotations.path;
   return [...view.seen.all()].flatMap(({ question: request, outcome }) => {
     if (request.kind !== 'http' || request.to.kind !== 'node' || request.path !== path) return [];
@@ -14,13 +14,13 @@ function listed(view: RunView): readonly (readonly Member[])[] {
   });
 }
 
-/** Without listings: the candidates of the rotation cells. */
-const fromCases = (view: RunView): readonly (readonly string[])[] =>
+/** Returns the candidate providers of the rotation test cases. This is the fallback if no node listed its rotations. */
+const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
   directChats(view)
     .filter((cell) => text(cell, 'kind') === 'rotation' || text(cell, 'kind') === 'autoselect')
     .map((cell) => cell.factors.candidates ?? texts(cell, 'candidates'));
 
-/** Declared routes that name a provider itself: no rotation can stand in for it there. */
+/** Returns the declared routes that call the provider directly, so that no rotation can replace it. */
 export const routesNaming = ({ ctx: { cluster, contract } }: RunView, provider: string): readonly string[] =>
   cluster.routes.flatMap(({ id, model }) => {
     const named = contract.parseModel(model);
@@ -32,14 +32,14 @@ function respondersOf(testCase: JudgedCase): readonly string[] {
   return responders.length > 0 ? responders : providersOf(testCase);
 }
 
-/** Whether every declared route that may reach a provider has another one that is not broken, and none was seen to fail. */
+/** True if every declared route that may reach the provider has another provider that is not broken, and none of them failed. */
 export const routesGoOn = (view: RunView, provider: string, broken: ReadonlySet<string>): boolean =>
   routesNaming(view, provider).length === 0 &&
   directChats(view)
     .filter((cell) => providersOf(cell).includes(provider))
     .every((cell) => !failed(cell) && respondersOf(cell).some((other) => other !== provider && !broken.has(other)));
 
-/** The declared routes whose chats only broken providers can serve. */
+/** Returns the declared routes that only broken providers can serve. */
 export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
   unique(
     directChats(view).flatMap((chat) => {
@@ -48,19 +48,16 @@ export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>
     }),
   );
 
-/**
- * Whether routes go on without a provider: some rotation holds it, every rotation that does keeps another member that works, and no
- * rotation over it was seen to fail.
- */
+/** True if the provider is in at least one rotation, each of its rotations has another working member, and none of them failed. */
 export function isCovered(view: RunView, provider: string, broken: ReadonlySet<string>): boolean {
-  const known = listed(view).map((members) => members.map((member) => member.provider));
-  const rotations = (known.length > 0 ? known : fromCases(view)).filter((providers) => providers.includes(provider));
-  const spare = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
-  const failing = directChats(view).some((cell) => {
+  const known = listedRotations(view).map((members) => members.map((member) => member.provider));
+  const rotations = (known.length > 0 ? known : rotationsFromCases(view)).filter((providers) => providers.includes(provider));
+  const hasWorkingMember = (providers: readonly string[]): boolean => providers.some((other) => other !== provider && !broken.has(other));
+  const hasFailedRotation = directChats(view).some((cell) => {
     const kind = text(cell, 'kind');
     if (kind !== 'rotation' && kind !== 'autoselect') return false;
     const candidates = cell.factors.candidates ?? texts(cell, 'candidates');
     return candidates.includes(provider) && failedWith(cell, 'all-providers-failed', 'upstream-failed', 'internal-error', 'gateway-error');
   });
-  return rotations.length > 0 && rotations.every(spare) && !failing;
+  return rotations.length > 0 && rotations.every(hasWorkingMember) && !hasFailedRotation;
 }

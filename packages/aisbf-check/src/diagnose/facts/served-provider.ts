@@ -3,7 +3,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 
 const hasCompleted = (testCase: JudgedCase): boolean => text(testCase, 'meaning') === 'completed';
 
-/** Providers that are named in each of their completions, as far as the test cases tell: some APIs do not say who responded. */
+/** Returns the providers that identify themselves in all their completions. Some provider APIs do not. */
 export function namedProviders(cases: readonly JudgedCase[]): ReadonlySet<string> {
   const completions = cases.filter(hasCompleted);
   const named = new Set(completions.flatMap((testCase) => text(testCase, 'servedProvider') ?? []));
@@ -15,8 +15,8 @@ export function namedProviders(cases: readonly JudgedCase[]): ReadonlySet<string
 }
 
 /**
- * The providers that a test case met. A completion that names its provider met that one, whatever else its rotation could have reached; one that names
- * none met one of those that are not always named.
+ * Returns the providers that may have served a test case. If the completion names its provider, that is the only one. If it names none, the
+ * providers in `named` are ruled out, because they always identify themselves.
  */
 export function metProviders(testCase: JudgedCase, named: ReadonlySet<string>): readonly string[] {
   if (isNodesOwnError(testCase)) return [];

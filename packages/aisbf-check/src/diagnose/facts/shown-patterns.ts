@@ -11,12 +11,12 @@ import { failuresIn } from '../../patterns/sample.js';
 import { type Series, seriesOf } from '../../patterns/series.js';
 import type { Claim } from '../rule.js';
 
-const known = new WeakMap<RunView['seen'], readonly Series[]>();
+const seriesCache = new WeakMap<RunView['seen'], readonly Series[]>();
 
-/** The exchanges of a run by component and link. Narrowed views share them. */
+/** Returns the requests of a run as one series for each component and link. Filtered views of the same run share the result. */
 export function seriesIn({ seen, ctx }: RunView): readonly Series[] {
-  const series = known.get(seen) ?? seriesOf([...seen.all()], ctx.cluster);
-  known.set(seen, series);
+  const series = seriesCache.get(seen) ?? seriesOf([...seen.all()], ctx.cluster);
+  seriesCache.set(seen, series);
   return series;
 }
 
@@ -25,7 +25,7 @@ export const seriesAt = (view: RunView, kind: Component['kind'], id: string | un
 
 export const shownBy = oncePer(({ samples }: Series) => failurePatternOf(samples));
 
-/** The pattern in which the requests of a component fail, if they show one. */
+/** Returns the pattern in which the requests of a component fail, if there is one. */
 export function patternAt(view: RunView, kind: Component['kind'], id: string | undefined): PatternName | undefined {
   const series = seriesAt(view, kind, id);
   return series && shownBy(series)?.pattern;
@@ -37,14 +37,14 @@ export const restsOn = ({ verdict }: JudgedCase, series: Series): boolean => ver
 
 const FACTORS = { balancer: 'entry', node: 'node', neighbour: 'environment', store: 'store', provider: 'provider' } as const;
 
-/** Of a link to a store only the node: the store serves the others. */
+/** Returns the suspects for a series. For a link to a store only the node is a suspect, because the store serves the other nodes. */
 export const suspectsAt = ({ site }: Series): readonly Suspect[] =>
-  site.flatMap(({ kind, id }, at) => (at > 0 && kind === 'store' ? [] : { factor: FACTORS[kind], level: id }));
+  site.flatMap(({ kind, id }, index) => (index > 0 && kind === 'store' ? [] : { factor: FACTORS[kind], level: id }));
 
 export const isNamedBy = ({ finding: { culprits } }: Claim, series: Series): boolean =>
   suspectsAt(series).every(({ factor, level }) => culprits.some((one) => one.factor === factor && one.level === level));
 
-/** What a check concluded from times or contents, which no failed exchange shows. */
+/** Returns the pattern that a check derived from timings or contents, which failed requests cannot reveal. */
 function concludedBy(testCase: JudgedCase): PatternName | undefined {
   if (text(testCase, 'pattern') === 'size') return 'by-size';
   if (text(testCase, 'pattern') === 'workers' && text(testCase, 'differsIn') !== 'errors') return 'by-worker';
@@ -52,26 +52,26 @@ function concludedBy(testCase: JudgedCase): PatternName | undefined {
   return PATTERN_NAMES.find((name) => name === named) ?? (failedWith(testCase, 'too-slow') ? 'slow' : undefined);
 }
 
-const TIMELESS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
+const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
 
-/** The claim with the pattern in which its suspects fail, whoever made the claim. */
+/** Adds the failure pattern of its suspects (such as `always` or `by-size`) to a claim, which is a proposed finding. */
 export function withPattern(view: RunView, claim: Claim): Claim {
   const { finding } = claim;
   const cases = casesNamed(view, claim.explains);
-  const own = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
-  const concluded = own.flatMap((testCase) => concludedBy(testCase) ?? []);
-  if (concluded[0] !== undefined && 2 * concluded.length >= own.length) return { ...claim, finding: { ...finding, pattern: concluded[0] } };
+  const failedCases = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
+  const concluded = failedCases.flatMap((testCase) => concludedBy(testCase) ?? []);
+  if (concluded[0] !== undefined && 2 * concluded.length >= failedCases.length) return { ...claim, finding: { ...finding, pattern: concluded[0] } };
   const isShared = finding.culprits.every(({ factor }) => factor === 'everything');
-  const met = seriesIn(view).filter(
-    (one) => (isShared ? one.site.at(-1)?.kind === 'node' : isNamedBy(claim, one)) && cases.some((testCase) => restsOn(testCase, one)),
+  const relevantSeries = seriesIn(view).filter(
+    (candidate) => (isShared ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate)) && cases.some((testCase) => restsOn(testCase, candidate)),
   );
-  const series = met.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(met, (one) => failedKeys(one).size);
+  const series = relevantSeries.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(relevantSeries, (one) => failedKeys(one).size);
   const shown = series && shownBy(series);
   if (series === undefined || shown === undefined) return claim;
-  // The parts of a merged run have clocks of their own, so it shows no order in time.
-  const pattern = view.record.merged === undefined || TIMELESS.includes(shown.pattern) ? shown.pattern : 'some';
+  // The parts of a merged run have separate clocks, so patterns over time are not reliable there.
+  const pattern = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(shown.pattern) ? shown.pattern : 'some';
   const failures = failuresIn(series.samples).length;
   const fact = describeFailures(series, shown);
-  const saysMore = pattern === shown.pattern && pattern !== 'always' && failures > 2;
-  return { ...claim, finding: { ...finding, facts: saysMore ? [...finding.facts, fact] : finding.facts, pattern } };
+  const isWorthStating = pattern === shown.pattern && pattern !== 'always' && failures > 2;
+  return { ...claim, finding: { ...finding, facts: isWorthStating ? [...finding.facts, fact] : finding.facts, pattern } };
 }

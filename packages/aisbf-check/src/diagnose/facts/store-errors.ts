@@ -7,7 +7,7 @@ import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
 import { seriesAt } from './shown-patterns.js';
 
-/** Questions about the errors that MySQL and Redis returned to this run. */
+/** These predicates classify the errors that MySQL and Redis returned to this run. */
 
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
   text(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';

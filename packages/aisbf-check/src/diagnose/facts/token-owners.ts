@@ -1,17 +1,17 @@
 import { casesOf, flag, identityOf, text } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** What the database says of an identity's token. */
+/** Returns the test case that looked up an identity's token in the database. */
 export const rowCase = (view: RunView, id: string): JudgedCase | undefined =>
   casesOf(view, 'identities').find((testCase) => testCase.cell.part === 'row' && testCase.cell.identity === id);
 
-/** Username of the user whose token an identity really has; undefined where the database did not say, or holds no such token. */
+/** Returns the username that owns an identity's token, or undefined if the database was not read or has no such token. */
 export function ownerOf(view: RunView, id: string): string | undefined {
   const testCase = rowCase(view, id);
   return testCase === undefined ? undefined : text(testCase, 'owner');
 }
 
-/** Whose token it is, where it is not the declared user's or no longer valid: what the database knows and no node says. */
+/** Returns a sentence for a finding if the database shows that the token is missing, inactive or another user's. Nodes do not reveal this. */
 export function ownerFacts(view: RunView, id: string): readonly string[] {
   const testCase = rowCase(view, id);
   if (testCase === undefined) return [];

@@ -2,9 +2,9 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { severityRank } from '../../model/severity.js';
 
-/** A run whose findings are known. */
+/** An earlier run whose findings are already known. */
 export interface Baseline {
-  /** Of its record, for a person. */
+  /** The display name of its record. */
   readonly name: string;
   readonly findings: readonly Finding[];
 }

@@ -9,7 +9,7 @@ export const testsDeclaredRoute = ({ ctx }: RunView, testCase: JudgedCase): bool
   (isOfCheck(testCase, 'streaming') &&
     ctx.cluster.routes.some(({ id, expect }) => id === testCase.cell.route && expect.streaming === true));
 
-/** True if the run is inconclusive without a result of this test case, whatever warning explains that. */
+/** True if the run is inconclusive when this test case has no result, even if a warning explains why. */
 export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
   testsDeclaredRoute(view, testCase) || specOf(view.ctx.cluster, testCase.cell)?.severity === 'error';
 

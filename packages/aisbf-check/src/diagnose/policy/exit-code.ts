@@ -16,13 +16,13 @@ export interface ExitCodeInput {
   readonly findings: readonly Finding[];
   readonly explained: ReadonlySet<CaseId>;
   readonly checks: readonly Check[];
-  /** `warning`: warnings fail as well. */
+  /** With `warning`, warnings fail the run too. */
   readonly failOn?: Severity;
 }
 
 const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
 
-/** Whether a check can reach a pass with the effects that are allowed. */
+/** True if a check can pass with the side effects that the cluster file allows. */
 export const canPass = (check: Check, ctx: CheckContext): boolean =>
   check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
 
@@ -35,8 +35,8 @@ const checksOfDeclaredRoutes = (view: RunView): readonly string[] =>
 const checkOfSpecs = (view: RunView): readonly string[] => (specCases(view).length > 0 ? [SPECS_CHECK] : []);
 
 /**
- * Ids of the checks that must be evaluated: those that `require:` names, with or without a subject; left out, those with a subject that can
- * pass with what is allowed. Checks that the run was narrowed away from are never required; an id that no check has always is.
+ * Returns the ids of the checks that must be evaluated. With `require:` these include the checks it names, even if they do not apply. Without
+ * it they are all applicable checks that can pass. A check that the run's selection excludes is not required, but an unknown id always is.
  */
 export function requiredChecks(view: RunView, checks: readonly Check[]): readonly string[] {
   const { selection, unknownChecks = [] } = view.record.started;
@@ -50,56 +50,58 @@ export function requiredChecks(view: RunView, checks: readonly Check[]): readonl
   return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
 }
 
-/** Those with a subject that can pass with what is allowed. */
+/** Returns the checks that apply to the cluster and can pass with the allowed side effects. */
 function possibleChecks(view: RunView, checks: readonly Check[]): readonly string[] {
-  const without = new Set(view.record.planned?.notApplicable.map((one) => one.check));
-  // A record judged again later must not be held against checks that came after it.
+  const notApplicableIds = new Set(view.record.planned?.notApplicable.map((one) => one.check));
+  // The list comes from the record, so that an old record is not held to checks that were added later.
   return view.record.started.checks
     .map(({ id }) => id)
     .filter((id) => {
-      if (without.has(id)) return false;
+      if (notApplicableIds.has(id)) return false;
       const known = checks.find((check) => check.id === id);
-      // One that ran and is not here now cannot be judged, which is no pass.
+      // A check that ran but is not loaded now cannot be judged. It stays required, so that it does not count as passed.
       return known === undefined ? casesOf(view, id).length > 0 : canPass(known, view.ctx);
     });
 }
 
-/** A required check without a test case that could come to a result. */
+/** A required check that has no test case to evaluate. */
 export interface Unmet {
   readonly check: string;
-  /** Why there is none; undefined where the run does not know the check. */
+  /** The reason, or undefined if the run does not know the check. */
   readonly why: string | undefined;
 }
 
 /**
- * Required checks of which nothing was to be judged: what `require:` names and has no subject here, or is no check at all, and what gave no
- * test case though it applies. In a narrowed run a check may have none for that alone.
+ * Returns the required checks that had nothing to evaluate: they do not apply to this cluster, do not exist, or produced no test case.
+ * Having no test case is accepted in a filtered or incomplete run.
  */
 export function unmetChecks(view: RunView, checks: readonly Check[]): readonly Unmet[] {
   const { planned, started } = view.record;
   if (planned === undefined) return [];
-  const demanded = view.ctx.cluster.require !== undefined;
-  const without = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
+  const hasRequireList = view.ctx.cluster.require !== undefined;
+  const notApplicableReasons = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
   return requiredChecks(view, checks).flatMap((id): readonly Unmet[] => {
-    const own = casesOf(view, id);
-    const lacks = without.get(id);
-    if (lacks !== undefined) return [{ check: id, why: lacks }];
-    if (own.length > 0)
-      return demanded && own.every(({ verdict }) => verdict.status === 'not-applicable')
-        ? [{ check: id, why: own[0]?.verdict.reason }]
+    const testCases = casesOf(view, id);
+    const notApplicableReason = notApplicableReasons.get(id);
+    if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
+    if (testCases.length > 0)
+      return hasRequireList && testCases.every(({ verdict }) => verdict.status === 'not-applicable')
+        ? [{ check: id, why: testCases[0]?.verdict.reason }]
         : [];
     if (!started.checks.some((one) => one.id === id)) return [{ check: id, why: undefined }];
     return isNarrowed(started) || gapsIn(view.record).length > 0 ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
   });
 }
 
-/** Whether a finding makes the exit code 1. */
+/** True if a finding makes the exit code 1. */
 export const failsRun = ({ waived, severity }: Finding, failOn: Severity = 'error'): boolean =>
   waived === null && (severity !== 'warning' || failOn === 'warning');
 
 /**
- * 1: an unwaived finding of severity error or critical (or warning, where asked for); 2: a shard is missing, no test case came to a pass or a fail, a required check
- * has no subject or no test case at all, or has unknown or not-evaluated test cases that no finding accounts for; else 0.
+ * Returns the exit code of a run:
+ * - 1 if an unwaived finding is an error or critical (or a warning, with `failOn`)
+ * - 2 if the run is inconclusive: a shard is missing, no test case passed or failed, or a required check is unmet or has open test cases
+ * - 0 otherwise
  */
 export function exitCodeOf(input: ExitCodeInput): 0 | 1 | 2 {
   const { view, findings, checks, failOn } = input;
@@ -122,10 +124,10 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
   return isUndeclared(testCase.verdict) && !isRequired && !testsDeclaredRoute(view, testCase);
 }
 
-/** Our own account may not look there: the finding that says so is about the cluster file, and the test case stays open. */
+/** True if the store denied access to the tool's own account. That finding is about the cluster file, so the test case stays open. */
 const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
-/** Test cases of required checks that came to neither pass nor fail, and that no finding accounts for. */
+/** Returns the open test cases: those of required checks that neither passed nor failed, and that no finding explains. */
 export function openCases({ view, explained, checks }: Pick<ExitCodeInput, 'view' | 'explained' | 'checks'>): readonly JudgedCase[] {
   const required = new Set(requiredChecks(view, checks));
   return view.cells.filter(

@@ -1,7 +1,4 @@
-/**
- * Ids that findings had before 0.1.0, for waivers and records that still use them. Read by {@link currentFindingId} and nowhere else; an id is
- * never given to another finding.
- */
+/** Maps the finding ids from before 0.1.0 to the current ones, for waivers and records that still use them. A former id is never reused. */
 const FORMER_IDS: Readonly<Record<string, string>> = {
   'nobody-needs-a-token': 'authentication-disabled',
   'node-lets-anybody-in': 'node-authentication-disabled',
@@ -26,5 +23,5 @@ const FORMER_IDS: Readonly<Record<string, string>> = {
   'failures-follow-pair': 'failures-correlate-with-pair',
 };
 
-/** The id that a finding has now, of any that it ever had. */
+/** Translates a former finding id to the current one. Any other id is returned unchanged. */
 export const currentFindingId = (id: string): string => FORMER_IDS[id] ?? id;

@@ -6,20 +6,20 @@ import type { TestCase } from '../../model/test-case.js';
 import { isBlocked } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
-/** Checks that look at the chats of route-matrix from another side: where a chat is accounted for, so is what it left them without. */
-const ASPECTS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
+/** These checks measure other aspects of the chats that route-matrix sends, so a failed chat blocks their test cases. */
+const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
-const nameOf = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
+const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const goneWithout = oncePer((view: RunView) => view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECTS) && isBlocked(testCase)));
+const blockedAspectCases = oncePer((view: RunView) => view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)));
 
-/** Extends the claim to the latency, cost and streaming cases that were blocked by a chat it explains. */
+/** Extends a claim (a proposed finding) to the latency, cost and streaming test cases that were blocked by a chat it explains. */
 export function withAspects(view: RunView, claim: Claim): Claim {
-  const without = goneWithout(view);
-  if (without.length === 0) return claim;
+  const blocked = blockedAspectCases(view);
+  if (blocked.length === 0) return claim;
   const chats = casesNamed(view, claim.explains).filter(isChat);
-  // Under its own node, and under none: what was asked of nobody in particular goes with a chat on any node.
-  const names = new Set(chats.flatMap(({ cell }) => [nameOf(cell, cell.node), nameOf(cell, undefined)]));
-  const more = without.filter(({ cell }) => names.has(nameOf(cell, cell.node)));
-  return { ...claim, explains: [...new Set([...claim.explains, ...more.map(({ id }) => id)])] };
+  // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
+  const keys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
+  const alsoExplained = blocked.filter(({ cell }) => keys.has(chatKey(cell, cell.node)));
+  return { ...claim, explains: [...new Set([...claim.explains, ...alsoExplained.map(({ id }) => id)])] };
 }

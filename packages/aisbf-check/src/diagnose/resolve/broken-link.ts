@@ -5,39 +5,39 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-/** What rules say of something that gave no response to one machine: all that this machine can know of it. */
-const SILENT: readonly string[] = [
+/** Rules report these findings when a component does not respond. From one machine, they cannot distinguish that from a broken link. */
+const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',
   'nothing-responds',
   'balancer-unreachable',
   'database-unreachable',
   'cache-unreachable',
 ];
-const DROPPING: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
+const DROPPED_CONNECTION_FINDINGS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
 
-const STORES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
+const STORE_NAMES: Readonly<Record<string, string>> = { mysql: 'MySQL', redis: 'Redis' };
 
-/** A component as a sentence names it; undefined: every node. */
+/** Returns the display name of the finding's component, or undefined if the finding is about every node. */
 function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | undefined {
   if (first === undefined || first.factor === 'everything') return undefined;
   if (first.factor === 'entry') return 'the balancer';
-  return STORES[first.level] ?? first.level;
+  return STORE_NAMES[first.level] ?? first.level;
 }
 
-/** The name of a test case without the place that it was probed from. */
+/** Returns a key that identifies a test case across vantage points (the machines that probed the cluster). */
 export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
 
-const NO_RESPONSE: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
+const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
 
-/** Whether nothing came back over the link that a claim is about: through the balancer a request takes another one. */
-function isSilent(testCase: JudgedCase, { finding }: Claim): boolean {
-  const isBalancers = finding.culprits.some(({ factor }) => factor === 'entry');
-  return hasCode(testCase, 'no-answer', 'store-unreachable') && (testCase.cell.entry === 'balancer') === isBalancers;
+/** True if the test case got no response over the link that the claim is about. A request through the balancer uses a different link. */
+function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
+  const blamesBalancer = finding.culprits.some(({ factor }) => factor === 'entry');
+  return hasCode(testCase, 'no-answer', 'store-unreachable') && (testCase.cell.entry === 'balancer') === blamesBalancer;
 }
 
-const responded = (testCase: JudgedCase): boolean => judged(testCase) && !hasCode(testCase, ...NO_RESPONSE);
+const responded = (testCase: JudgedCase): boolean => judged(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
-/** The places from where some of these test cases got a response. */
+/** Returns the vantage points from which any of these test cases got a response. */
 function reachedFrom(failures: readonly JudgedCase[], others: readonly VantageView[]): readonly string[] {
   const names = new Set(failures.map(caseName));
   return others
@@ -49,21 +49,21 @@ function findingFor(claim: Claim, from: string): NamedFinding {
   const id = 'vantage-cannot-reach';
   const target = targetName(claim.finding);
   if (target === undefined) return { id, variant: 'nodes', values: { from } };
-  return DROPPING.includes(claim.finding.id)
+  return DROPPED_CONNECTION_FINDINGS.includes(claim.finding.id)
     ? { id, variant: 'drops', values: { from, target } }
     : { id, variant: undefined, values: { from, target } };
 }
 
 /**
- * What a rule says of a component that one place cannot reach, as the fault of the link between them. Undefined where it is something else, or where the
- * component responds to nobody.
+ * Rewrites the claim (a proposed finding) that a component is unreachable to blame the network link, if another vantage point reaches the
+ * component. Returns undefined for any other claim, and if no vantage point reaches it.
  */
 export function brokenLink(claim: Claim, view: VantageView, others: readonly VantageView[]): Claim | undefined {
   const { id, culprits, facts, next } = claim.finding;
-  if (!SILENT.includes(id) && !DROPPING.includes(id)) return undefined;
+  if (!UNREACHABLE_FINDINGS.includes(id) && !DROPPED_CONNECTION_FINDINGS.includes(id)) return undefined;
   const explained = casesNamed(view, claim.explains);
   const reached = reachedFrom(
-    explained.filter((testCase) => isSilent(testCase, claim)),
+    explained.filter((testCase) => gotNoResponse(testCase, claim)),
     others,
   );
   if (reached.length === 0) return undefined;

@@ -8,53 +8,53 @@ import { type Outranks, outranks } from './outranks.js';
 interface Candidate {
   readonly claim: Claim;
   readonly covers: ReadonlySet<CaseId>;
-  /** Order of proposal: the last word between equals, so that nothing hangs on names. */
+  /** The position in which the claim was proposed. It breaks ties, so that the result does not depend on names. */
   readonly index: number;
 }
 
 const isSubset = (a: ReadonlySet<CaseId>, b: ReadonlySet<CaseId>): boolean => [...a].every((id) => b.has(id));
 
 /**
- * The preferred ones first, without those that another one makes needless: it covers all that they cover, and outranks them or at least is
- * not outranked by them.
+ * Drops redundant candidates and sorts the rest, preferred ones first. A candidate is redundant if another one covers all its test cases
+ * and either outranks it, or is larger or earlier and not outranked by it.
  */
-function ranked(all: readonly Candidate[], isPreferred: Outranks): readonly Candidate[] {
+function rankCandidates(all: readonly Candidate[], isPreferred: Outranks): readonly Candidate[] {
   const wins = (one: Candidate, other: Candidate): boolean => isPreferred(one.claim.finding.id, other.claim.finding.id);
   const isFirst = (one: Candidate, other: Candidate): boolean => one.covers.size > other.covers.size || one.index < other.index;
-  const without = (candidates: readonly Candidate[], isBetter: (one: Candidate, other: Candidate) => boolean): readonly Candidate[] =>
+  const dropDominated = (candidates: readonly Candidate[], isBetter: (one: Candidate, other: Candidate) => boolean): readonly Candidate[] =>
     candidates.filter((one) => !candidates.some((other) => other !== one && isSubset(one.covers, other.covers) && isBetter(other, one)));
-  // One after the other: both at once could exclude each of three in turn.
-  const left = without(without(all, wins), (one, other) => isFirst(one, other) && !wins(other, one));
-  const above = new Map(left.map((one) => [one, left.filter((other) => wins(other, one)).length]));
-  return left.toSorted((a, b) => (above.get(a) ?? 0) - (above.get(b) ?? 0));
+  // The 2 criteria are applied in turn. Applied together, they could make 3 candidates eliminate each other in a cycle.
+  const remaining = dropDominated(dropDominated(all, wins), (one, other) => isFirst(one, other) && !wins(other, one));
+  const outrankedByCount = new Map(remaining.map((one) => [one, remaining.filter((other) => wins(other, one)).length]));
+  return remaining.toSorted((a, b) => (outrankedByCount.get(a) ?? 0) - (outrankedByCount.get(b) ?? 0));
 }
 
 /**
- * Names the surest cause, takes away what follows from it, and looks at the rest again. Surest is a claim that alone explains some failure; then one
- * whose own evidence is no effect of a cause already named; then the one that explains most.
+ * Solves the set cover greedily. Each round picks a claim that is the only explanation of some failure. If there is none, it picks the claim
+ * that explains the most remaining failures, and prefers claims whose evidence is not an effect of a cause already picked.
  */
-function causeAfterCause(candidates: readonly Candidate[]): readonly Candidate[] {
+function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const covering = groupBy(
     candidates.flatMap((candidate) => [...candidate.covers].map((id) => ({ id, candidate }))),
     ({ id }) => id,
   );
-  const sole = new Set(candidates.filter(({ covers }) => [...covers].some((id) => covering[id]?.length === 1)));
+  const indispensable = new Set(candidates.filter(({ covers }) => [...covers].some((id) => covering[id]?.length === 1)));
   const gains = new Map(candidates.map((candidate) => [candidate, candidate.covers.size]));
   const gain = (candidate: Candidate): number => gains.get(candidate) ?? 0;
   const explained = new Set<CaseId>();
   const isEffect = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
-  const named: Candidate[] = [];
+  const picked: Candidate[] = [];
   for (;;) {
-    const left = candidates.filter((one) => gain(one) > 0);
+    const remaining = candidates.filter((one) => gain(one) > 0);
     const surest =
-      left.find((one) => sole.has(one)) ??
+      remaining.find((one) => indispensable.has(one)) ??
       maxBy(
-        left.filter((one) => !isEffect(one)),
+        remaining.filter((one) => !isEffect(one)),
         gain,
       ) ??
-      maxBy(left, gain);
-    if (surest === undefined) return named;
-    named.push(surest);
+      maxBy(remaining, gain);
+    if (surest === undefined) return picked;
+    picked.push(surest);
     for (const id of surest.claim.explains) {
       if (!explained.has(id)) for (const { candidate } of covering[id] ?? []) gains.set(candidate, gain(candidate) - 1);
       explained.add(id);
@@ -66,35 +66,36 @@ function cover(claims: readonly Claim[], targets: ReadonlySet<CaseId>, isPreferr
   const all = claims
     .map((claim, index): Candidate => ({ claim, index, covers: new Set(claim.explains.filter((id) => targets.has(id))) }))
     .filter((candidate) => candidate.covers.size > 0);
-  return causeAfterCause(ranked(all, isPreferred))
+  return pickGreedily(rankCandidates(all, isPreferred))
     .toSorted((a, b) => a.index - b.index)
     .map(({ claim }) => claim);
 }
 
 /**
- * Claims that account for every red cell that any claim accounts for; of two for the same cells the one whose finding is preferred, else the one
- * proposed first. Claims that account for no red cell at all (a store nobody could reach) are taken for the open cells that remain.
+ * Picks the claims (proposed findings) to report, so that they explain every failed test case that any claim explains. Between equivalent
+ * claims the preferred finding wins, and then the earlier one. Claims that explain no failure, such as an unreachable store, are used
+ * for the inconclusive test cases that remain.
  */
 export function choose(
   claims: readonly Claim[],
-  red: ReadonlySet<CaseId>,
-  open: ReadonlySet<CaseId>,
+  failedIds: ReadonlySet<CaseId>,
+  inconclusiveIds: ReadonlySet<CaseId>,
   isPreferred: Outranks = outranks,
 ): readonly Claim[] {
-  const forRed = cover(claims, red, isPreferred);
-  const explained = new Set(forRed.flatMap((claim) => claim.explains));
-  const withoutRed = claims.filter((claim) => !claim.explains.some((id) => red.has(id)));
-  const stillOpen = new Set([...open].filter((id) => !explained.has(id)));
+  const forFailures = cover(claims, failedIds, isPreferred);
+  const explained = new Set(forFailures.flatMap((claim) => claim.explains));
+  const withoutFailures = claims.filter((claim) => !claim.explains.some((id) => failedIds.has(id)));
+  const stillOpen = new Set([...inconclusiveIds].filter((id) => !explained.has(id)));
   const isSuperseded = ({ finding, explains }: Claim): boolean =>
-    forRed.some((chosen) => {
-      const failures = explains.filter((id) => red.has(id));
+    forFailures.some((chosen) => {
+      const failures = explains.filter((id) => failedIds.has(id));
       return isPreferred(chosen.finding.id, finding.id) && failures.length > 0 && failures.every((id) => chosen.explains.includes(id));
     });
-  const alone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
-  return [...new Set([...forRed, ...cover(withoutRed, stillOpen, isPreferred), ...alone])];
+  const standalone = claims.filter((claim) => claim.standsAlone && !isSuperseded(claim));
+  return [...new Set([...forFailures, ...cover(withoutFailures, stillOpen, isPreferred), ...standalone])];
 }
 
-/** {@link choose} as a step of the resolver. */
+/** Applies {@link choose} to the test cases of a run. */
 export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const [failing, inconclusive] = partition(view.cells.filter(didNotPass), failed);
   return choose(claims, new Set(failing.map(({ id }) => id)), new Set(inconclusive.map(({ id }) => id)));

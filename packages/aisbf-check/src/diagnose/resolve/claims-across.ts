@@ -5,14 +5,14 @@ import { suspectsName } from '../../model/fingerprint.js';
 import type { Claim } from '../rule.js';
 import { brokenLink, caseName } from './broken-link.js';
 
-/** What was claimed of one place. */
-interface Seen {
+/** A claim, with the vantage point whose results led to it. */
+interface VantageClaim {
   readonly view: VantageView;
   readonly claim: Claim;
 }
 
-/** The same test cases from places that make no such claim, and how many of them fail there. */
-function elsewhere(seen: readonly Seen[], vantages: readonly VantageView[]): { readonly from: readonly string[]; readonly failed: number } {
+/** Returns the other vantage points that ran the same test cases without making the claim, and how many of those test cases failed. */
+function resultsElsewhere(seen: readonly VantageClaim[], vantages: readonly VantageView[]): { readonly from: readonly string[]; readonly failed: number } {
   const failures = new Set(seen.flatMap(({ view, claim }) => casesNamed(view, claim.explains).filter(failed).map(caseName)));
   const others = vantages.filter((one) => !seen.some(({ view }) => view === one));
   const same = others.map(({ vantage, cells }) => ({
@@ -25,45 +25,45 @@ function elsewhere(seen: readonly Seen[], vantages: readonly VantageView[]): { r
   };
 }
 
-/** One claim for what several places show. What only some of them show may be the doing of what lies between. */
-function oneClaim(seen: readonly Seen[], vantages: readonly VantageView[]): Claim | undefined {
+/** Merges equal claims. If the same test cases pass from other vantage points, the network path is added as a rival cause. */
+function mergeClaims(seen: readonly VantageClaim[], vantages: readonly VantageView[]): Claim | undefined {
   const [first] = seen;
   if (first === undefined) return undefined;
   const explains = unique(seen.flatMap(({ claim }) => claim.explains));
-  const { from, failed: failures } = elsewhere(seen, vantages);
+  const { from, failed: failures } = resultsElsewhere(seen, vantages);
   const { finding } = first.claim;
-  const namesPlace = finding.culprits.some(({ factor }) => factor === 'vantage');
-  if (namesPlace || from.length === 0 || failures > 0) return { ...first.claim, explains };
-  const places = unique(seen.map(({ view }) => view.vantage));
-  const rival: readonly Suspect[] = places.map((level) => ({ factor: 'vantage', level }));
+  const blamesVantage = finding.culprits.some(({ factor }) => factor === 'vantage');
+  if (blamesVantage || from.length === 0 || failures > 0) return { ...first.claim, explains };
+  const affectedVantages = unique(seen.map(({ view }) => view.vantage));
+  const rival: readonly Suspect[] = affectedVantages.map((level) => ({ factor: 'vantage', level }));
   return {
     ...first.claim,
     explains,
     finding: {
       ...finding,
-      facts: [`only from ${places.join(', ')}: the same test cases pass from ${from.join(', ')}`, ...finding.facts],
+      facts: [`only from ${affectedVantages.join(', ')}: the same test cases pass from ${from.join(', ')}`, ...finding.facts],
       attribution: finding.attribution === 'attributed' ? 'ambiguous' : finding.attribution,
       rivals: [...finding.rivals, rival],
     },
   };
 }
 
-const nameOf = ({ finding }: Claim): string => `${finding.id}: ${suspectsName(finding.culprits)}`;
+const claimKey = ({ finding }: Claim): string => `${finding.id}: ${suspectsName(finding.culprits)}`;
 
 /**
- * What rules claim of a cluster that was probed from several places. Each place is looked at by itself, as if it were the only one; then equal claims are
- * one, and what does not respond to one place and does to another is the fault of the link.
+ * Returns the claims (proposed findings) for a cluster that was probed from several vantage points (machines). The rules run for each vantage
+ * point separately, and equal claims are merged. If a component responds to one vantage point and not to another, the link is blamed.
  */
 export function claimsAcross(vantages: readonly VantageView[], claimsFrom: (view: VantageView) => readonly Claim[]): readonly Claim[] {
-  const claimed = vantages.flatMap((view): readonly Seen[] => {
+  const claimed = vantages.flatMap((view): readonly VantageClaim[] => {
     const others = vantages.filter((one) => one !== view);
     return claimsFrom(view).map((claim) => ({ view, claim: brokenLink(claim, view, others) ?? claim }));
   });
-  const alike = new Map<string, Seen[]>();
+  const byKey = new Map<string, VantageClaim[]>();
   for (const seen of claimed) {
-    const known = alike.get(nameOf(seen.claim));
-    if (known === undefined) alike.set(nameOf(seen.claim), [seen]);
+    const known = byKey.get(claimKey(seen.claim));
+    if (known === undefined) byKey.set(claimKey(seen.claim), [seen]);
     else known.push(seen);
   }
-  return [...alike.values()].flatMap((seen) => oneClaim(seen, vantages) ?? []);
+  return [...byKey.values()].flatMap((seen) => mergeClaims(seen, vantages) ?? []);
 }

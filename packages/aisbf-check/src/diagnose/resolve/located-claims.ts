@@ -4,6 +4,6 @@ import type { Attribution } from '../locate/cases/attribution.js';
 import type { Claim } from '../rule.js';
 import { withAspects } from './aspects.js';
 
-/** Turns what the statistical engine has located into claims. */
+/** Converts the causes that the statistical engine found into claims (proposed findings), like those that rules make. */
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
   attributions.map((attribution) => withAspects(view, attributedClaim(view, attribution)));

@@ -7,30 +7,30 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { locatedClaims } from './located-claims.js';
 
-const nameOf = (suspects: readonly Suspect[]): string =>
+const suspectsKey = (suspects: readonly Suspect[]): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
     .toSorted()
     .join();
 
-/** Whether a claim may give way to a cause: one that the data separate from all others, or one that the claim names too. */
-const isFirm = ({ kind, culprits }: Attribution, { finding }: Claim): boolean =>
+/** True if the attribution is reliable enough to replace the claim: it has no rivals, or the claim names its suspects too. */
+const canReplace = ({ kind, culprits }: Attribution, { finding }: Claim): boolean =>
   kind === 'attributed' ||
   kind === 'everything' ||
-  (kind !== 'unattributed' && culprits.every((own) => finding.culprits.some((suspect) => nameOf([own]) === nameOf([suspect]))));
+  (kind !== 'unattributed' && culprits.every((own) => finding.culprits.some((suspect) => suspectsKey([own]) === suspectsKey([suspect]))));
 
-const BEHIND_NODES: readonly string[] = ['provider', 'store'];
+const BACKEND_FACTORS: readonly string[] = ['provider', 'store'];
 
 /**
- * Whether a claim blames what is behind the nodes where the cause does not: requests that never come as far look like failures of each provider, and
- * what one node does to a store is seen in the store.
+ * True if the claim differs from the attribution only by blaming providers or stores. Requests that never reach a provider can look like
+ * failures of that provider, and the damage that one node does to a store is visible in the store.
  */
-function blamesBehind({ finding }: Claim, { culprits }: Attribution): boolean {
-  const others = finding.culprits.filter((suspect) => !culprits.some((own) => nameOf([own]) === nameOf([suspect])));
-  return others.length > 0 && others.every(({ factor }) => BEHIND_NODES.includes(factor));
+function blamesBackendInstead({ finding }: Claim, { culprits }: Attribution): boolean {
+  const others = finding.culprits.filter((suspect) => !culprits.some((own) => suspectsKey([own]) === suspectsKey([suspect])));
+  return others.length > 0 && others.every(({ factor }) => BACKEND_FACTORS.includes(factor));
 }
 
-/** Claims that name every node between them, each on its own, where all nodes need a store that fails. */
+/** If the attribution blames a store, returns the claims against nodes, provided that together they name every node. */
 function onEveryNode(claims: readonly Claim[], { culprits }: Attribution, nodes: readonly string[]): readonly Claim[] {
   if (culprits.some(({ factor }) => factor !== 'store')) return [];
   const onNodes = claims.filter(({ finding }) => finding.culprits.length > 0 && finding.culprits.every(({ factor }) => factor === 'node'));
@@ -38,38 +38,38 @@ function onEveryNode(claims: readonly Claim[], { culprits }: Attribution, nodes:
   return nodes.length > 1 && nodes.every((node) => named.has(node)) ? onNodes : [];
 }
 
-/** Whether a claim may turn out to be a part of another cause. */
+/** True if a claim may describe only one symptom of a larger cause. */
 const canBePart = ({ finding }: Claim): boolean =>
-  finding.culprits.some(({ factor }) => factor === 'node' || BEHIND_NODES.includes(factor));
+  finding.culprits.some(({ factor }) => factor === 'node' || BACKEND_FACTORS.includes(factor));
 
 /**
- * Rules look at one kind of failure each, so one cause that none of them knows can look like many: a node that fails at everything like a node that
- * reaches none of five providers. Where the failure rates single out one component and two claims or more only name parts of what it does, they give
- * way to it. So does a single one where the component also explains what no rule does.
+ * Each rule looks at one kind of failure, so a cause that no rule knows can look like many. A node that fails every request looks like a
+ * node that cannot reach any of 5 providers. If the statistics single out one component, it replaces 2 or more claims about its symptoms.
+ * It replaces a single claim only if it also explains failures that no rule explains.
  *
- * @returns the claims that remain, and the causes that take the place of others
+ * @returns the claims that remain, and the causes that replace the others
  */
 function withOneCause(
   claims: readonly Claim[],
   attributions: readonly Attribution[],
   nodes: readonly string[],
 ): { readonly claims: readonly Claim[]; readonly causes: readonly Attribution[] } {
-  let left = claims;
+  let remaining = claims;
   const causes: Attribution[] = [];
   for (const attribution of attributions) {
-    const own = new Set(attribution.cells.map(({ id }) => id));
-    const cause = nameOf(attribution.culprits);
-    const touching = left.filter((claim) => isFirm(attribution, claim) && claim.explains.some((id) => own.has(id)));
-    const alike = onEveryNode(touching, attribution, nodes);
-    const parts = touching.filter((claim) => alike.includes(claim) || blamesBehind(claim, attribution));
-    const explained = new Set(left.flatMap(({ explains }) => explains));
+    const attributedIds = new Set(attribution.cells.map(({ id }) => id));
+    const cause = suspectsKey(attribution.culprits);
+    const overlapping = remaining.filter((claim) => canReplace(attribution, claim) && claim.explains.some((id) => attributedIds.has(id)));
+    const nodeClaims = onEveryNode(overlapping, attribution, nodes);
+    const symptoms = overlapping.filter((claim) => nodeClaims.includes(claim) || blamesBackendInstead(claim, attribution));
+    const explained = new Set(remaining.flatMap(({ explains }) => explains));
     const explainsMore = attribution.cells.some(({ id }) => !explained.has(id));
-    if (parts.length < (explainsMore ? 1 : 2)) continue;
-    left = left.filter((claim) => !parts.includes(claim));
-    // A rule that names the same component names it better.
-    if (!left.some(({ finding }) => nameOf(finding.culprits) === cause)) causes.push(attribution);
+    if (symptoms.length < (explainsMore ? 1 : 2)) continue;
+    remaining = remaining.filter((claim) => !symptoms.includes(claim));
+    // A rule's finding about the same component is more specific, so it is kept instead.
+    if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === cause)) causes.push(attribution);
   }
-  return { claims: left, causes };
+  return { claims: remaining, causes };
 }
 
 /** A single claim that explains every failure cannot be part of a larger cause. Skipping the search then saves half of a diagnosis. */
@@ -80,7 +80,7 @@ function canHaveParts(view: RunView, claims: readonly Claim[]): boolean {
   return view.cells.some((testCase) => isFailure(testCase) && !explained.has(testCase.id));
 }
 
-/** Replaces claims that each describe a part of one cause with the cause that the statistical engine locates. */
+/** Replaces claims (proposed findings) that each describe a symptom of one cause with the cause that the statistical engine finds. */
 export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (!canHaveParts(view, claims)) return claims;
   const { claims: remaining, causes } = withOneCause(claims, attributionsOf(view, new Set()), nodesOf(view));

@@ -4,22 +4,22 @@ import { catalogue } from '../findings/catalogue.js';
 export type Outranks = (one: string, other: string) => boolean;
 
 /**
- * The partial order that definitions state under `outranks`, with what follows from it: a finding also outranks what those below it outrank.
- * @throws {Error} if a finding outranks itself in the end
+ * Builds the transitive closure of the `outranks` lists in the finding definitions.
+ * @throws {Error} if the lists contain a cycle
  */
 export function orderOf(stated: Readonly<Record<string, readonly string[]>>): Outranks {
   const below = new Map<string, ReadonlySet<string>>();
-  const belowOf = (id: string, above: readonly string[]): ReadonlySet<string> => {
+  const outrankedBy = (id: string, path: readonly string[]): ReadonlySet<string> => {
     const known = below.get(id);
     if (known !== undefined) return known;
-    if (above.includes(id))
-      throw new Error(`Failed to order findings: ${[...above, id].join(' outranks ')}. Please remove one of these from their definitions.`);
+    if (path.includes(id))
+      throw new Error(`Failed to order findings: ${[...path, id].join(' outranks ')}. Please remove one of these from their definitions.`);
     const direct = stated[id] ?? [];
-    const all = new Set([...direct, ...direct.flatMap((one) => [...belowOf(one, [...above, id])])]);
+    const all = new Set([...direct, ...direct.flatMap((one) => [...outrankedBy(one, [...path, id])])]);
     below.set(id, all);
     return all;
   };
-  for (const id of Object.keys(stated)) belowOf(id, []);
+  for (const id of Object.keys(stated)) outrankedBy(id, []);
   return (one, other) => below.get(one)?.has(other) === true;
 }
 

@@ -17,6 +17,6 @@ export const RESOLVE_STEPS: readonly ResolveStep[] = [
   replaceWithCommonCause,
 ];
 
-/** Turns claims that compete for the same failures into one claim for each cause. */
+/** Reduces claims (the findings that rules propose) that compete for the same failures to one claim for each cause. */
 export const resolveClaims = (view: RunView, proposed: readonly Claim[], steps = RESOLVE_STEPS): readonly Claim[] =>
   steps.reduce((claims, step) => step(view, claims), proposed);

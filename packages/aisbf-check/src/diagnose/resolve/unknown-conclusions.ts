@@ -6,7 +6,7 @@ import { detectionsOf } from '../findings/definition.js';
 import { mayBeChance } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-/** The codes that some definition accounts for. Those written out here occur only in a `where` or among the effects. */
+/** The result codes that some finding definition handles. The literal ones occur only in a definition's `where` or among its effects. */
 const KNOWN_CODES: readonly ResultCode[] = [
   ...catalogue.flatMap(detectionsOf).flatMap(({ codes = [] }) => codes),
   'balancer-failed',
@@ -18,7 +18,7 @@ const KNOWN_CODES: readonly ResultCode[] = [
   'upstream-failed',
 ];
 
-/** Checks of users do not count: they have their own code for any failure, even for the effect of a known cause. */
+/** Custom checks are excluded, because they use their own code for any failure, even for the effect of a known cause. */
 const isUnknownConclusion = (testCase: JudgedCase): boolean =>
   failed(testCase) &&
   !mayBeChance(testCase) &&
@@ -26,8 +26,8 @@ const isUnknownConclusion = (testCase: JudgedCase): boolean =>
   allChecks.some(({ id }) => id === testCase.cell.check);
 
 /**
- * Drops the claims that rest on single responses only, and would explain away a conclusion that no definition or rule knows. That conclusion may
- * be their cause. The statistical attribution then names the component, and quotes the sentence of the check.
+ * Drops claims (proposed findings) that rest only on single responses and would hide a failure whose result code no rule knows. That failure
+ * may be their real cause. The statistical attribution then names the component and quotes the reason that the check gave.
  */
 export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const named = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));

@@ -4,13 +4,14 @@ import { isProviderCode } from '../facts/controls.js';
 import { isResting } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-/** Whether a call to one of these providers failed in a way that puts the provider into cooldown. */
+/** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
 const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boolean =>
   failed(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((one) => providers.includes(one));
 
 /**
- * A cooldown says something about its provider. A claim against a node or an identity may explain it only if the claim also explains a failed call
- * to that provider. Otherwise this step leaves the cooldown to a claim that explains no failure.
+ * A node stops calling a failing provider for a while, so this cooldown is evidence about the provider. A claim (proposed finding) against a
+ * node or an identity may explain it only if it also explains a failed call to that provider. Otherwise this step leaves the cooldown to a
+ * claim that explains no failure, if there is one.
  */
 export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const cooldowns = new Set(view.cells.filter(isResting).map(({ id }) => id));

@@ -4,19 +4,19 @@ import type { Observation } from '../../model/observation.js';
 import { failedWith, hasCode, map, type ResultCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 
-/** What a check says where something came too late, or too close together, by our own clock. */
-const BY_OUR_CLOCK: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pauses', 'delayed'];
+/** Checks report these codes when responses arrive too late or too close together, as measured on this machine. */
+const TIMING_CODES: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pauses', 'delayed'];
 
-/** The observations that a test case was judged on. */
+/** Returns the observations that a test case was judged on. */
 export const observationsOf = ({ verdict }: JudgedCase, seen: Responses): readonly Observation[] =>
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
-/** It got its responses, and failed for when they came. */
-export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, ...BY_OUR_CLOCK);
+/** True if the test case got its responses and failed only because of their timing. */
+export const cameLate = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
 
 /**
- * Whether a test case failed for nothing but time: a late response, a dropped connection, a store that took too long. A status, a refused
- * connection or wrong content does not depend on how fast we are.
+ * True if a slow machine running the tool could have caused the failure: a late response, a dropped connection or a store timeout. An error
+ * status, a refused connection and wrong content do not depend on its speed.
  */
 export function restsOnTime(testCase: JudgedCase): boolean {
   const { status, data } = testCase.verdict;

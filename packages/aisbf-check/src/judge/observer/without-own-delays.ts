@@ -11,28 +11,28 @@ import { observationsOf, restsOnTime } from './time-verdicts.js';
 
 /** A pause just before a request still delays it. */
 const MARGIN_MS = 1000;
-/** What else runs on this machine waits as well, so a pause delays a response by more than itself: by so many times at most. */
-const MAX_DELAY = 5;
+/** Other processes on this machine wait too, so a pause may delay a response by up to this multiple of its length. */
+const MAX_DELAY_FACTOR = 5;
 
-/** Whether the moments without a processor are long enough for how long it took: half a second does not delay a response by six. */
-const explains = (starved: ObserverHealth['starved'], { atMs, durationMs }: Observation): boolean => {
+/** True if the periods in which this process got no CPU time are long enough to explain the duration of the request. */
+const pausesExplain = (starved: ObserverHealth['starved'], { atMs, durationMs }: Observation): boolean => {
   const [since, until] = [atMs - MARGIN_MS, atMs + durationMs + MARGIN_MS];
   const pausedMs = starved.reduce((sum, [from, to]) => sum + Math.max(0, Math.min(to, until) - Math.max(from, since)), 0);
-  return pausedMs > 0 && MARGIN_MS + MAX_DELAY * pausedMs >= durationMs;
+  return pausedMs > 0 && MARGIN_MS + MAX_DELAY_FACTOR * pausedMs >= durationMs;
 };
 
 function wasStarved(testCase: JudgedCase, seen: Responses, { starved }: ObserverHealth): boolean {
   const observations = observationsOf(testCase, seen);
   if (observations.length === 0) return starved.length > 0;
   const lost = observations.filter(({ outcome }) => outcome.kind === 'unanswered');
-  // A result that rests on several stands if we did not delay one of them.
-  return (lost.length > 0 ? lost : observations).every((observation) => explains(starved, observation));
+  // A result that is based on several requests stays valid if any of them was not delayed by this machine.
+  return (lost.length > 0 ? lost : observations).every((observation) => pausesExplain(starved, observation));
 }
 
-/** One stream may be put together by a pause too short to be noted. */
+/** A pause too short to be recorded can make a single stream look buffered. */
 const MIN_STREAMS = 2;
 
-/** Streams whose pieces came at once, several of them while this process had the processor: no pause of ours put them together. */
+/** True if several streams arrived in one piece while this process was not paused. */
 function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: ObserverHealth): boolean {
   if (!hasCode(testCase, 'buffered')) return false;
   const undisturbed = observationsOf(testCase, seen).filter(({ atMs, durationMs }) =>
@@ -41,18 +41,16 @@ function isSurelyBuffered(testCase: JudgedCase, seen: Responses, { starved }: Ob
   return undisturbed.length >= MIN_STREAMS;
 }
 
-/**
- * Whether the load of this machine alone explains how long something took: a process that waits for the processor half of the time needs twice as long.
- */
+/** True if the load of this machine alone explains the duration. A process that waits for the CPU half of the time takes twice as long. */
 function isOwnSlowness(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealth): boolean {
-  // Of many requests one is quick on a busy machine too. Where not one that needed the database was, all of them waited for it.
+  // Even on a busy machine, some requests are fast. If no database lookup was, the database is the cause.
   if (hasCode(testCase, 'slow') && isSlow(count(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
   const ms = Math.min(count(testCase, 'ms'), count(testCase, 'againMs') || Number.POSITIVE_INFINITY) * (1 - waitingShare);
   return hasCode(testCase, 'slow') ? !isSlow(ms, 'mysqlLogin') : hasCode(testCase, 'too-slow') && ms <= count(testCase, 'max');
 }
 
-/** How fast something is needs no result where only this machine was slow: everything else about it is judged by other test cases. */
-const tooBusy = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => {
+/** Withdraws a failure. A pure speed measurement becomes not applicable, because other test cases judge the rest of the response. */
+const withdrawFailure = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => {
   const { reason, evidence, factors } = testCase.verdict;
   const verdict: TestResult = {
     status: hasCode(testCase, 'slow') || isOwnSlowness(testCase, observer) ? 'not-applicable' : 'unknown',
@@ -66,23 +64,23 @@ const tooBusy = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => 
 };
 
 /**
- * Takes back what was said of others only because this machine was too slow: late responses and dropped connections from times when this
- * process got no processor. What a busy machine cannot explain stays: a component that is late far more often than the others.
+ * Withdraws the failures that the machine running the tool (the observer) may have caused: late responses and dropped connections while
+ * this process got no CPU time. Failures of a component that is late far more often than the others are kept.
  */
 export function withoutOwnDelays(all: readonly JudgedCase[], seen: Responses, observer: ObserverHealth | undefined): readonly JudgedCase[] {
   if (observer === undefined) return all;
   const cases = all.map((testCase) =>
-    hasCode(testCase, 'slow') && isOwnSlowness(testCase, observer) ? tooBusy(testCase, observer) : testCase,
+    hasCode(testCase, 'slow') && isOwnSlowness(testCase, observer) ? withdrawFailure(testCase, observer) : testCase,
   );
   if (observer.starved.length === 0) return cases;
   const late = cases.filter((testCase) => restsOnTime(testCase) && !isSurelyBuffered(testCase, seen, observer));
-  // Where pauses explain less than half, something is late by itself, and the others are late for it too.
+  // If pauses explain less than half of the late test cases, something in the cluster is slow, and it may have delayed the others too.
   if (late.filter((testCase) => wasStarved(testCase, seen, observer)).length * 2 < Math.max(late.length, 1)) return cases;
-  // Like with like: a chat is late more easily than a listing.
+  // Only test cases of the same checks are compared, because a chat is more easily late than a listing.
   const checks = new Set(late.map(({ cell }) => cell.check));
   const inTime = cases.filter(({ cell, verdict }) => verdict.status === 'pass' && checks.has(cell.check));
-  const sure = componentsThatStandOut(late, inTime, seen);
-  // All of them or none: rules that see a part of the failures of one cause take it for another.
-  const doubtful = new Set(late.filter((testCase) => !isOfAny(testCase, sure, seen)));
-  return cases.map((testCase) => (doubtful.has(testCase) ? tooBusy(testCase, observer) : testCase));
+  const outliers = componentsThatStandOut(late, inTime, seen);
+  // All remaining failures are withdrawn together, because rules that see only some failures of a cause would misdiagnose it.
+  const doubtful = new Set(late.filter((testCase) => !isOfAny(testCase, outliers, seen)));
+  return cases.map((testCase) => (doubtful.has(testCase) ? withdrawFailure(testCase, observer) : testCase));
 }
