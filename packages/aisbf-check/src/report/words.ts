@@ -1,4 +1,5 @@
 import { countsSentence, leadsWithCounts } from '../diagnose/describe/counts-sentence.js';
+import { describeAlternatives } from '../diagnose/describe/alternatives-text.js';
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 
@@ -38,12 +39,11 @@ export function suspectWords(suspects: Finding['culprits']): string {
   return words.length === 0 ? 'none' : words.join(' and ');
 }
 
-/** Other suspects that explain the failures as well; empty where there is none. "Everything" always would. */
-export const alternativeWords = ({ rivals }: Finding): string =>
-  rivals
-    .filter((suspects) => suspects.some(({ factor }) => factor !== 'everything'))
-    .map(suspectWords)
-    .join(', or ');
+/** Lists the other suspects that could explain the failures, or returns ''. "Everything" is omitted, because it always could. */
+export function alternativeWords({ rivals }: Finding): string {
+  const specific = rivals.filter((suspects) => suspects.some(({ factor }) => factor !== 'everything'));
+  return describeAlternatives(specific, suspectWords);
+}
 
 /** The counts of a finding as a sentence. The diagnosis makes it the first fact where there are suspects. */
 export function evidenceWords({ culprits, evidence }: Finding): string {

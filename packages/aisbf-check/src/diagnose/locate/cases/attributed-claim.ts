@@ -2,6 +2,7 @@ import { uniqBy } from 'es-toolkit';
 import { failed, failsWith, isChat, passed, text, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
+import { describeAlternatives } from '../../describe/alternatives-text.js';
 import { whereOf } from '../../describe/counts-sentence.js';
 import { errorsInTheirWords } from '../../describe/in-their-words.js';
 import type { NamedFinding } from '../../describe/named-finding.js';
@@ -63,14 +64,14 @@ function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof c
   const rival = formatSuspects(first);
   return isPair
     ? { id: 'failures-correlate-with-pair', variant: TIED_PAIR_VARIANTS[factor], values: { pair, ...experimentFor(culprits, first) } }
-    : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: rivals.map(formatSuspects).join(', or ') } };
+    : { id: `failures-correlate-with-${factor}`, variant: 'tied', values: { rival, rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
 function storeCorrelationFinding({ level }: Suspect, { rivals }: Attribution): NamedFinding {
   const id = 'failures-correlate-with-store';
   const isRedis = level === 'redis';
   if (rivals.length === 0) return { id, variant: isRedis ? 'redis' : undefined };
-  return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: rivals.map(formatSuspects).join(', or ') } };
+  return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
 /** Lists checks for a title, which has room for 3. */
