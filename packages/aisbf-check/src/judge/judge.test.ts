@@ -67,7 +67,7 @@ const whole = recordOf([answered('north', 200), answered('south', 500), answered
 const { ended: _, ...killed } = recordOf([answered('north', 200), answered('south', 500)]);
 
 describe('judging a record', () => {
-  it('judges the planned cells by their own checks', () => {
+  it('judges each planned test case with its check', () => {
     expect(results(whole)).toEqual([
       ['pass', 'ok'],
       ['fail', 'unexpected-status'],
@@ -75,11 +75,11 @@ describe('judging a record', () => {
     ]);
   });
 
-  it('names cells and adds the factors that the check tells', () => {
+  it('gives test cases an id and adds the factors that the check reports', () => {
     expect(judge(whole).cells[0]).toMatchObject({ id: 'node-health/north/-/-/-/-', factors: { node: 'north', provider: 'of north' } });
   });
 
-  it('asks for the contract that the record was made under', () => {
+  it('uses the contract that the run was recorded with', () => {
     const sent: string[] = [];
     const decided = { type: 'contract-decided', contract: 'playbook', release: '1.2.3', quirks: [], why: '' } as const;
     judgeRecord({ ...whole, decided }, [health], (id, release) => {
@@ -109,7 +109,7 @@ describe('judging a record', () => {
     expect(results(whole, [])).toEqual(cases.map(() => ['unknown', 'inconclusive']));
   });
 
-  it('leaves unanswered cells of a killed run unevaluated, and keeps what was seen', () => {
+  it('marks test cases without responses in a killed run as not evaluated, and keeps the other results', () => {
     expect(results(killed)).toEqual([
       ['pass', 'ok'],
       ['fail', 'unexpected-status'],
@@ -119,7 +119,7 @@ describe('judging a record', () => {
     expect(judge(killed).cells[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
   });
 
-  it('leaves every cell of a killed run unevaluated that stands on what all of them share', () => {
+  it('marks every test case of a killed run as not evaluated if it needs a missing shared probe', () => {
     const all = shared(
       () => '',
       (_ctx, _: undefined) => observeAll(nodes.map(requestOf)),
@@ -135,7 +135,7 @@ describe('judging a record', () => {
     expect(results(killed, [comparing])).toEqual(cases.map(() => ['not-evaluated', 'withheld']));
   });
 
-  it('evaluates no test case over all nodes where one of them was not probed any more', () => {
+  it('does not evaluate a test case across all nodes if one node was never probed', () => {
     const all = shared(
       () => '',
       () => observeAll(nodes.map(requestOf)),
@@ -152,16 +152,16 @@ describe('judging a record', () => {
     expect(cells.map(({ verdict }) => verdict.reason)).toEqual(cases.map(() => 'the run ended before 1 of its probes were sent'));
   });
 
-  it('keeps the factors of such cells', () => {
+  it('keeps the factors of test cases that were not evaluated', () => {
     expect(judge(killed).cells[2]?.factors).toEqual({ node: 'east', provider: 'of east' });
   });
 
-  it('does so for an interrupted run as well', () => {
+  it('treats an interrupted run like a killed one', () => {
     const ended = { type: 'run-ended', at: '', durationMs: 1, spent: { requests: 2, completions: 0 }, interrupted: 'SIGINT' } as const;
     expect(results({ ...killed, ended })[2]).toEqual(['not-evaluated', 'withheld']);
   });
 
-  it('has no cells where the run ended before its plan', () => {
+  it('has no test cases if the run ended before it was planned', () => {
     const { planned: __, ...unplanned } = killed;
     expect(judge(unplanned).cells).toEqual([]);
   });

@@ -63,7 +63,12 @@ function resultOf({ check }: PendingCase, replayed: Replayed<TestResult>, seen: 
 }
 
 /** Replays the checks against the recorded responses as the run executed them: concurrently, round by round. */
-function resultsOf(pendingCases: readonly PendingCase[], ctx: CheckContext, record: RunRecord, seen: Responses): ReadonlyMap<CaseId, TestResult> {
+function resultsOf(
+  pendingCases: readonly PendingCase[],
+  ctx: CheckContext,
+  record: RunRecord,
+  seen: Responses,
+): ReadonlyMap<CaseId, TestResult> {
   const isRunComplete = record.ended !== undefined && record.ended.interrupted === undefined;
   const replayed = replayRounds(
     pendingCases.map(({ check, cell }) => judgeCase(check, cell, ctx)),
@@ -135,5 +140,10 @@ export function judgeRecord(
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
     return check === undefined ? testCase : withRepeats(testCase, repeats(check, cell));
   });
-  return { record, ctx, cells: withoutOwnDelays(cases, seen, record.ended?.observer).map((testCase) => withBasis(testCase, seenWithRepeats)), seen };
+  return {
+    record,
+    ctx,
+    cells: withoutOwnDelays(cases, seen, record.ended?.observer).map((testCase) => withBasis(testCase, seenWithRepeats)),
+    seen,
+  };
 }

@@ -11,12 +11,12 @@ import type { JudgedCase, RunView } from './run-view.js';
 const SHARDS = 20;
 const ROUTES = 20;
 
-/** How often a test case or a response was looked at. */
+/** Counts the reads of test cases and responses. */
 interface Looked {
   times: number;
 }
 
-/** The part of a run over so many nodes that one shard has: every twentieth route, and a listing of each node that all shards read. */
+/** Builds one shard of a run: every 20th route, and a listing of each node that all shards read. */
 function shardView(nodes: number, index: number, looked: Looked): RunView {
   const base = viewOf([]);
   const observations = Array.from({ length: nodes }, (_, node): Observation => {
@@ -82,7 +82,7 @@ test('twice the nodes take no more than twice the work to merge 20 shards, and a
     expect(cells.slice(0, ROUTES).map(({ cell }) => `${cell.node} ${cell.route}`)).toEqual(
       Array.from({ length: ROUTES }, (_, at) => `n0 r${at + 1}`),
     );
-    // Each shard was told something else at the same place.
+    // Each shard got a different response to the same probe.
     const said = cells.slice(0, ROUTES).map(({ verdict }) => JSON.stringify(seen.get(verdict.evidence[0] ?? '')?.outcome));
     expect(said.map((text) => /said to shard (\d+)/.exec(text)?.[1])).toEqual(Array.from({ length: ROUTES }, (_, at) => String(at + 1)));
     return times;

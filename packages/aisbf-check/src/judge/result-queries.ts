@@ -163,8 +163,12 @@ const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string
 
 /** Returns the route-matrix chats through an entry. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
-  const matrixChats = casesOf(view, 'route-matrix').filter((testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined);
-  const overLimit = LIMIT_CHECKS.flatMap((check) => casesOf(view, check)).filter((testCase) => failed(testCase) && testCase.cell.entry === entry);
+  const matrixChats = casesOf(view, 'route-matrix').filter(
+    (testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined,
+  );
+  const overLimit = LIMIT_CHECKS.flatMap((check) => casesOf(view, check)).filter(
+    (testCase) => failed(testCase) && testCase.cell.entry === entry,
+  );
   if (overLimit.length === 0) return matrixChats;
   const byChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
   return matrixChats.map((testCase) => (passed(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));

@@ -7,7 +7,7 @@ import { http, instead, type Where } from '../../../testing/stored/edits.js';
 import type { Factors } from '../../model/probe-request.js';
 import { controlsOf } from './controls.js';
 
-/** Providers that chats speak against where these chats return a provider's error. */
+/** Returns the providers that count as failing when these chats return a provider's error. */
 function failingWhere(where: (factors: Factors) => boolean): readonly string[] {
   const chats: Where = (request, stored) => http({ chat: true })(request, stored) && where(request.factors);
   const { view } = diagnosedRerun({
@@ -19,15 +19,15 @@ function failingWhere(where: (factors: Factors) => boolean): readonly string[] {
   return [...new Set(failing.map(({ provider }) => provider))];
 }
 
-test('a provider that fails for everybody is told', () => {
+test('a provider that fails for every identity counts as failing', () => {
   expect(failingWhere(({ provider }) => provider === 'alpha')).toEqual(['alpha']);
 });
 
-test('an identity that fails at every chat says nothing of a provider', () => {
+test('an identity whose chats all fail is no evidence against a provider', () => {
   expect(failingWhere(({ identity }) => identity === 'ops')).toEqual([]);
 });
 
-test('nor do all users together, for the database stands between them and every provider', () => {
+test('failures of all users are no evidence against a provider, because users share the database', () => {
   expect(failingWhere(({ identity }) => identity !== 'ops')).toEqual([]);
 });
 

@@ -8,7 +8,7 @@ import { healthy } from '../../../testing/stored/records.js';
 const node = 'aisbf-3';
 const checks = checksNamed('node-health', 'same-inventory', 'streaming');
 
-/** After all that the stored run sent. */
+/** This time is later than every request of the stored run. */
 const DOWN_MS = (healthy().ended?.durationMs ?? 0) + 1000;
 const BACK_MS = DOWN_MS + 3000;
 const REFUSED = 6;
@@ -17,7 +17,7 @@ const REFUSED = 6;
 function findingsWith(to: Where, atMs: number): readonly string[] {
   const streams: Where = (request, one) => to(request, one) && request.kind === 'http' && request.chat?.stream === true;
   let nth = 0;
-  // Some of many equal requests, so that the time tells them from the others and their kind does not.
+  // Only some of many identical requests fail, so that time distinguishes them and their kind does not.
   const refused: Edit = (one) =>
     http({ node, path: '/' })(one.question, one) && one.question.kind === 'http' && one.question.fresh && nth++ < REFUSED
       ? { outcome: unanswered('refused'), atMs: DOWN_MS + 1000 + 200 * nth, durationMs: 1 }
@@ -37,14 +37,14 @@ function findingsWith(to: Where, atMs: number): readonly string[] {
   return findings.map(({ id }) => id);
 }
 
-test('a stream that was cut before nobody was served for a while belongs to a node that comes and goes', () => {
+test('a stream that was truncated just before an outage is attributed to the unstable node', () => {
   expect(findingsWith(http({ node }), DOWN_MS)).toEqual(['node-comes-and-goes']);
 });
 
-test('so does a stream that the balancer had from that node', () => {
+test('the same holds for a stream from that node through the balancer', () => {
   expect(findingsWith(http({ balancer: true }), DOWN_MS)).toEqual(['node-comes-and-goes']);
 });
 
-test('a stream after which the node responds at once was cut by something else', () => {
+test('a truncated stream is not attributed to an outage if the node responds right afterwards', () => {
   expect(findingsWith(http({ node }), BACK_MS - 100).toSorted()).toEqual(['node-comes-and-goes', 'node-cuts-streams']);
 });

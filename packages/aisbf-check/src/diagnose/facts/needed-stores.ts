@@ -49,5 +49,8 @@ export function neededStores(view: RunView, { cell, verdict }: JudgedCase): Need
     const observation = view.seen.get(key);
     return observation === undefined ? [] : storesIn(observation.question);
   });
-  return { byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]), byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [] };
+  return {
+    byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]),
+    byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],
+  };
 }

@@ -16,7 +16,8 @@ export function overProvider(view: RunView, provider: string, node?: string): re
     const servingNode = servedNode(testCase);
     if (node !== undefined && servingNode !== undefined && servingNode !== node) return false;
     const providers = providersOf(testCase);
-    const hasChatFailed = testCase.verdict.status === 'unknown' && text(testCase, 'chat') !== undefined && text(testCase, 'chat') !== 'refused';
+    const hasChatFailed =
+      testCase.verdict.status === 'unknown' && text(testCase, 'chat') !== undefined && text(testCase, 'chat') !== 'refused';
     if (providers.length === 0) return lacksCompletion(testCase, hasChatFailed, node);
     if (!providers.includes(provider)) return false;
     if (failed(testCase)) return isProviderCode(testCase.verdict.code) && text(testCase, 'by') !== 'client';

@@ -44,7 +44,8 @@ export function areNodesOwn(view: RunView, failures: readonly JudgedCase[]): boo
   const others = nodesOf(view).filter((node) => node !== first.cell.node && !sickNodes(view).has(node));
   const controls = new Set(others.filter((node) => !failsAsWhole(view, node, first)));
   const controlChats = chats.flatMap((testCase) => sameChatOnEachNode(view, testCase)).filter(({ cell }) => controls.has(cell.node ?? ''));
-  if (controlChats.some((twin) => failsWithSameCode(twin, first)) || (controls.size < others.length && !controlChats.some(passed))) return false;
+  if (controlChats.some((twin) => failsWithSameCode(twin, first)) || (controls.size < others.length && !controlChats.some(passed)))
+    return false;
   return countProviders(chats) > 1 || countProviders(directChats(view)) === 1 || failures.length > chats.length;
 }
 

@@ -60,12 +60,16 @@ export function withPattern(view: RunView, claim: Claim): Claim {
   const cases = casesNamed(view, claim.explains);
   const failedCases = casesNamed(view, claim.restsOn ?? claim.explains).filter(failed);
   const concluded = failedCases.flatMap((testCase) => concludedBy(testCase) ?? []);
-  if (concluded[0] !== undefined && 2 * concluded.length >= failedCases.length) return { ...claim, finding: { ...finding, pattern: concluded[0] } };
+  if (concluded[0] !== undefined && 2 * concluded.length >= failedCases.length)
+    return { ...claim, finding: { ...finding, pattern: concluded[0] } };
   const isShared = finding.culprits.every(({ factor }) => factor === 'everything');
   const relevantSeries = seriesIn(view).filter(
-    (candidate) => (isShared ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate)) && cases.some((testCase) => restsOn(testCase, candidate)),
+    (candidate) =>
+      (isShared ? candidate.site.at(-1)?.kind === 'node' : isNamedBy(claim, candidate)) &&
+      cases.some((testCase) => restsOn(testCase, candidate)),
   );
-  const series = relevantSeries.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(relevantSeries, (one) => failedKeys(one).size);
+  const series =
+    relevantSeries.find((one) => !isShared && suspectsAt(one).length > 1) ?? maxBy(relevantSeries, (one) => failedKeys(one).size);
   const shown = series && shownBy(series);
   if (series === undefined || shown === undefined) return claim;
   // The parts of a merged run have separate clocks, so patterns over time are not reliable there.

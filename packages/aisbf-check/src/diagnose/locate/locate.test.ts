@@ -25,7 +25,7 @@ const metBy = ({ node, user, route }: Request): readonly Met<Factor>[] => [
   { factor: 'route', level: route },
 ];
 
-/** Each request four times, of which so many fail. */
+/** Observes each request 4 times, with the given number of failures. */
 const observed = (failuresOf: (request: Request) => number): readonly Observation<Factor>[] =>
   requests.map((request) => ({ met: metBy(request), failed: failuresOf(request), of: 4 }));
 
@@ -65,7 +65,7 @@ describe('locate', () => {
     expect(found.map(({ cause }) => cause.map(({ level }) => level))).toEqual([alike]);
   });
 
-  it('says that everything fails in part', () => {
+  it('reports a partial failure of everything', () => {
     const found = locate(
       observed(({ node, user, route }) => ((nodes.indexOf(node) + users.indexOf(user) + routes.indexOf(route)) % 2 ? 1 : 2)),
     );
@@ -73,7 +73,7 @@ describe('locate', () => {
     expect(found[0]?.rate).toBeGreaterThan(0.2);
   });
 
-  it('names nobody for a few failures here and there', () => {
+  it('names no cause for a few scattered failures', () => {
     const found = locate(
       observed(({ node, user, route }) =>
         ['north ada quick', 'east ben long', 'west eve deep'].includes(`${node} ${user} ${route}`) ? 1 : 0,
@@ -82,7 +82,7 @@ describe('locate', () => {
     expect(brief(found)).toEqual(['unattributed']);
   });
 
-  it('does not acquit a provider by the requests that a rotation sent elsewhere', () => {
+  it('does not clear a provider because of requests that a rotation sent elsewhere', () => {
     const providers = ['fox', 'owl', 'elk'];
     const rotations = providers.map((_, at) => providers.filter((_provider, place) => place !== at));
     const found = locate(
@@ -100,7 +100,7 @@ describe('locate', () => {
     expect(found[0]?.rate).toBeGreaterThan(0.9);
   });
 
-  it('counts requests of which no node is known for each of them', () => {
+  it('spreads requests with an unknown node over all nodes', () => {
     const direct = observed(({ node }) => (node === 'east' ? 4 : 0));
     const behindBalancer: Observation<Factor> = { met: [{ factor: 'user', level: 'ada' }], unknown: ['node'], failed: 4, of: 20 };
     expect(brief(locate([...direct, behindBalancer]))).toEqual(['attributed east']);
@@ -145,7 +145,7 @@ describe('locate', () => {
     expect(brief(locate(inOrder))).toEqual(['attributed every 3 from 1']);
   });
 
-  it('says the same in any order', () => {
+  it('gives the same result for any order of observations', () => {
     const all = observed(({ node, route }) => (node === 'east' ? 3 : route === 'long' ? 1 : 0));
     expect(brief(locate(all.toReversed()))).toEqual(brief(locate(all)));
   });

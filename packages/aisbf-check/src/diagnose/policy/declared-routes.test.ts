@@ -10,7 +10,7 @@ const checks = checksNamed('node-health', 'same-inventory', 'route-matrix');
 const said = (options: RerunOptions): readonly string[] =>
   diagnosedRerun({ checks, ...options }).findings.map(({ severity, title }) => `${severity}: ${title}`);
 
-/** Direct chats over alpha; with nodes: those that these served, also behind the balancer. */
+/** Selects the direct chats with alpha. If nodes are given, selects the chats that they served, also through the balancer. */
 const overAlpha =
   (...nodes: readonly string[]): Where =>
   (request, one) =>
@@ -34,7 +34,7 @@ it.each([
   [500, 'Error code: 401 - no', 'Provider alpha rejects the API key of every node'],
   [500, 'Connection error.', 'Calls to provider alpha fail, and so does a declared route'],
 ])('%i %s is an error only where a declared route depends on the provider', (status, detail, title) => {
-  // There each node was sent one chat over alpha, and the run held back all others that may reach it.
+  // In that run each node got one chat with alpha, and all other chats that may reach it were skipped.
   const record = stored('provider-down-covered@alpha');
   const edits = [saying(overAlpha(), status, detail)];
   expect(said({ record, edits })).toEqual([`error: ${title}`]);
@@ -42,7 +42,7 @@ it.each([
   expect(said({ record, edits, cluster: { routes } })).toEqual([expect.stringMatching(/^warning: .*rovider alpha/)]);
 });
 
-it('one chat of a route that an overloaded provider rejects fails the run, and accuses no node', () => {
+it('fails the run and blames no node if an overloaded provider rejects one chat of a route', () => {
   const call: Where = (request, one) => overAlpha()(request, one) && http({ node: 'aisbf-3', identity: 'ops' })(request, one);
   expect(said({ edits: [instead(call, answered(500, { detail: 'Error code: 503 - The server is overloaded' }))] })).toEqual([
     'error: One call to provider alpha failed, and the others completed',

@@ -36,7 +36,7 @@ describe('the exit code', () => {
     ['an error', 1, down, {}, undefined],
     ['a critical finding', 1, diagnosed(stored('node-auth-off@aisbf-3')).view, {}, undefined],
     [
-      'an error beside something open',
+      'an error beside an open test case',
       1,
       withResults(down, [inconclusive({ check: 'node-health', node: 'lokiguha' }, 'observer-failed')]),
       {},
@@ -44,34 +44,34 @@ describe('the exit code', () => {
     ],
     ['a warning', 0, wellBut(stray), {}, undefined],
     ['a warning, where warnings fail', 1, wellBut(stray), {}, 'warning'],
-    ['a required cell that nobody accounts for', 2, wellBut(openHealth), {}, undefined],
-    ['a warning beside such a cell', 2, wellBut(stray, openHealth), {}, undefined],
-    ['left out for an effect that is not allowed', 0, wellBut(budget), { allow: ['mutates'] }, undefined],
+    ['an open required test case that no finding explains', 2, wellBut(openHealth), {}, undefined],
+    ['a warning beside such a test case', 2, wellBut(stray, openHealth), {}, undefined],
+    ['skipped for an effect that is not allowed', 0, wellBut(budget), { allow: ['mutates'] }, undefined],
     ['the same, where it is allowed', 2, wellBut(budget), {}, undefined],
-    ['the same, not allowed but demanded', 2, wellBut(budget), { allow: [], require: ['shared-cache'] }, undefined],
-    ['open, but not demanded', 0, wellBut(openHealth), { require: ['shared-cache'] }, undefined],
-    ['demanded, and without any cell', 2, well, { require: ['nothing-known'] }, undefined],
-    ['left out for want of a declaration', 0, wellBut(undeclaredCache), {}, undefined],
-    ['the same, but demanded', 2, wellBut(undeclaredCache), { require: ['shared-cache'] }, undefined],
-    ['the same, where another is demanded', 0, wellBut(undeclaredCache), { require: ['node-health'] }, undefined],
-    ['left out for a budget', 2, wellBut(leftOut('budget')), {}, undefined],
+    ['the same, not allowed but required', 2, wellBut(budget), { allow: [], require: ['shared-cache'] }, undefined],
+    ['open, but not required', 0, wellBut(openHealth), { require: ['shared-cache'] }, undefined],
+    ['required, and without any test case', 2, well, { require: ['nothing-known'] }, undefined],
+    ['skipped for a missing declaration', 0, wellBut(undeclaredCache), {}, undefined],
+    ['the same, but required', 2, wellBut(undeclaredCache), { require: ['shared-cache'] }, undefined],
+    ['the same, where another check is required', 0, wellBut(undeclaredCache), { require: ['node-health'] }, undefined],
+    ['skipped for a budget', 2, wellBut(leftOut('budget')), {}, undefined],
     [
-      'left out for a budget, beside one for want of a declaration',
+      'skipped for a budget, beside one for a missing declaration',
       2,
       wellBut(undeclaredCache, leftOut('budget', 'aisbf-2')),
       {},
       undefined,
     ],
-    ['left out to do no harm, and nothing failed', 2, wellBut(leftOut('would-trip-cooldown')), {}, undefined],
-    ['left out for an interruption', 2, wellBut(leftOut('interrupted')), {}, undefined],
-    ['an error beside what was left out for an interruption', 1, withResults(down, [leftOut('interrupted', 'lokiguha')]), {}, undefined],
+    ['skipped to do no harm, and nothing failed', 2, wellBut(leftOut('would-trip-cooldown')), {}, undefined],
+    ['skipped for an interruption', 2, wellBut(leftOut('interrupted')), {}, undefined],
+    ['an error beside a test case skipped for an interruption', 1, withResults(down, [leftOut('interrupted', 'lokiguha')]), {}, undefined],
     ['waived', 0, down, { waivers: [waived] }, undefined],
     ['an unused waiver', 1, well, { waivers: [waived] }, undefined],
   ])('%s: %i', (_, expected, view, cluster, failOn) => {
     expect(codeOf(withCluster(view, cluster), failOn)).toBe(expected);
   });
 
-  it('a covered provider: the routes that were skipped for it have no result: 2', () => {
+  it('is 2 if routes were skipped for a failed provider that rotations cover', () => {
     const record = stored('provider-down-covered@alpha');
     // Without a route to alpha, that autoselect is not known to reach it, and the stored run held it back for alpha.
     const routes = record.started.cluster.routes.filter(
@@ -82,8 +82,8 @@ describe('the exit code', () => {
     expect(codeOf(view)).toBe(2);
   });
 
-  describe('of a check that is demanded', () => {
-    /** The healthy lab without a subject for shared-cache. */
+  describe('with a required check', () => {
+    /** Returns the healthy lab, changed so that shared-cache does not apply. */
     const without = (cluster: Partial<Cluster>, record: Partial<RunRecord> = {}) => {
       const view = { ...withCluster(well, cluster), cells: well.cells.filter(({ cell }) => cell.check !== 'shared-cache') };
       const notApplicable = [
@@ -94,13 +94,13 @@ describe('the exit code', () => {
       return { ...view, record: { ...view.record, planned, ...record } };
     };
 
-    it('is 2 where it has no subject, and says why', () => {
+    it('is 2 if the check does not apply, and says why', () => {
       const view = without({ require: ['node-health', 'shared-cache'] });
       expect(codeOf(view)).toBe(2);
       expect(unmetChecks(view, checks)).toEqual([{ check: 'shared-cache', why: 'no Redis is declared; declare redis: {}' }]);
     });
 
-    it('is 0 where the file demands nothing of it', () => {
+    it('is 0 if the cluster file does not require the check', () => {
       expect(codeOf(without({}))).toBe(0);
       expect(codeOf(without({ require: ['node-health'] }))).toBe(0);
     });
@@ -111,13 +111,13 @@ describe('the exit code', () => {
       expect(unmetChecks(view, checks)).toEqual([{ check: 'node-heath', why: undefined }]);
     });
 
-    it('is 0 where the run was narrowed away from it', () => {
+    it('is 0 if the selection of the run excludes the check', () => {
       const { started } = without({}).record;
       const narrowed = { started: { ...started, selection: { check: ['node-health'] } } };
       expect(codeOf(without({ require: ['shared-cache'] }, narrowed))).toBe(0);
     });
 
-    it('is 2 where all its test cases have no subject', () => {
+    it('is 2 if none of its test cases applies', () => {
       const silent = wellBut({ where: at({ check: 'shared-cache' }), status: 'not-applicable', code: 'ok' });
       expect(codeOf(withCluster(silent, { require: ['shared-cache'] }))).toBe(2);
       expect(codeOf(silent)).toBe(0);

@@ -9,16 +9,16 @@ import { currentFindingId } from './finding-aliases.js';
 const findingIds = catalogue.map<string>(({ id }) => id);
 const FORMER = ['nobody-needs-a-token', 'node-waits', 'node-errors', 'nothing-answers', 'provider-garbles', 'failures-follow-pair'];
 
-it.each(FORMER)('%s, as it was once called, is a finding of today', (id) => {
+it.each(FORMER)('maps the former id %s to a current finding', (id) => {
   expect(findingIds).not.toContain(id);
   expect(findingIds).toContain(currentFindingId(id));
 });
 
-it('an id of today is its own', () => {
+it('leaves a current id unchanged', () => {
   expect(findingIds.map(currentFindingId)).toEqual(findingIds);
 });
 
-it('a waiver by a former id still waives', () => {
+it('applies a waiver that uses a former id', () => {
   const waiver = { finding: 'node-errors', culprits: ['lokilozo'], reason: 'known', expires: '2026-12-31' };
   const { findings } = diagnoseFully(
     withCluster(diagnosed(stored('node-errors@aisbf-1')).view, { waivers: [waiver] }),

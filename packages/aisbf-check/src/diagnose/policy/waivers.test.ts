@@ -27,7 +27,7 @@ const expired = { id: 'waiver-expired', waived: false };
 const unused = { id: 'waiver-unused', waived: false };
 
 describe('a waiver', () => {
-  it('holds through its last day, and the finding stays listed', () => {
+  it('is valid through its last day, and the finding stays listed', () => {
     const [finding] = findingsWith([waiver({})]);
     expect(finding?.waived).toEqual({ reason: 'in repair', link: 'https://tickets.test/1', expires: '2026-05-05', daysLeft: 0 });
     const [longer] = findingsWith([waiver({ expires: '2026-06-01' })]);
@@ -44,7 +44,7 @@ describe('a waiver', () => {
     expect(found).toHaveLength(2);
   });
 
-  it('is told from others when it is expired', () => {
+  it('can be distinguished from other waivers when it has expired', () => {
     const late = ['guwebalo', 'xilokimu'].map((node) => waiver({ culprits: [node], expires: '2026-05-04' }));
     const found = findingsWith(late).filter(({ id }) => id === expired.id);
     expect(found.map(fingerprintOf)).toEqual(['waiver-expired: node-unreachable guwebalo', 'waiver-expired: node-unreachable xilokimu']);

@@ -16,7 +16,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const daysLeft = (expires: string, now: Date): number =>
   Math.round((Date.parse(expires) - Date.parse(now.toISOString().slice(0, 10))) / DAY_MS);
 
-const matchesSuspect = (written: string, suspect: Suspect): boolean => written === suspect.level || written === `${suspect.factor}:${suspect.level}`;
+const matchesSuspect = (written: string, suspect: Suspect): boolean =>
+  written === suspect.level || written === `${suspect.factor}:${suspect.level}`;
 
 const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
   currentFindingId(waiver.finding) === id &&
@@ -85,7 +86,9 @@ export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now
       waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
   const unusedFindings = (narrowed ? [] : active)
-    .filter((waiver) => !findings.some((finding) => waiversFor(finding, [waiver]).length > 0 || waiversFor(finding, active).includes(waiver)))
+    .filter(
+      (waiver) => !findings.some((finding) => waiversFor(finding, [waiver]).length > 0 || waiversFor(finding, active).includes(waiver)),
+    )
     .map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...expiredFindings, ...unusedFindings];
 }

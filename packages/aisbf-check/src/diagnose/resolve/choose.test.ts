@@ -26,22 +26,22 @@ const chosen = (claims: readonly Claim[], red: readonly string[], open: readonly
   choose(claims, new Set(red), new Set(open), orderOf({ exact: ['vague'] })).map((one) => one.rule);
 
 describe('the choice among claims', () => {
-  it('takes one that accounts for all over several that do so together', () => {
+  it('prefers one claim that explains everything to several that do so together', () => {
     expect(chosen([claim('a', ['1', '2']), claim('b', ['3']), claim('all', ['1', '2', '3'])], ['1', '2', '3'])).toEqual(['all']);
   });
 
-  it('takes the preferred of two that account for the same, else the one proposed first', () => {
+  it('picks the preferred of two equivalent claims, or else the earlier one', () => {
     expect(chosen([claim('vague', ['1', '2']), claim('exact', ['1', '2'])], ['1', '2'])).toEqual(['exact']);
     expect(chosen([claim('one', ['1', '2']), claim('other', ['1', '2'])], ['1', '2'])).toEqual(['one']);
   });
 
-  it('takes the preferred one, though another accounts for more, where that saves no claim', () => {
+  it('picks the preferred claim over a larger one, unless the larger one saves a claim', () => {
     const claims = [claim('vague', ['1', '2']), claim('exact', ['1']), claim('other', ['2', '3'])];
     expect(chosen(claims, ['1', '2', '3'])).toEqual(['exact', 'other']);
     expect(chosen(claims.slice(0, 2), ['1', '2'])).toEqual(['vague']);
   });
 
-  it('takes one of three that account for the same, of which the last outranks the first', () => {
+  it('picks one of three equivalent claims if the last outranks the first', () => {
     expect(chosen([claim('vague', ['1']), claim('between', ['1']), claim('exact', ['1'])], ['1'])).toEqual(['between']);
   });
 
@@ -54,12 +54,12 @@ describe('the choice among claims', () => {
     expect(chosen([claim('a', ['1'])], ['1', '2'])).toEqual(['a']);
   });
 
-  it('takes claims about open cells only where they account for no red one, and only for what is left', () => {
+  it('uses claims that explain no failure only for the remaining inconclusive test cases', () => {
     const claims = [claim('red', ['1', 'x']), claim('open', ['x', 'y']), claim('idle', ['x'])];
     expect(chosen(claims, ['1'], ['x', 'y'])).toEqual(['red', 'open']);
   });
 
-  it('copes with many claims, and always alike', () => {
+  it('handles many claims deterministically', () => {
     const red = Array.from({ length: 40 }, (_, index) => String(index));
     const claims = red.map((id) => claim(`only-${id}`, [id, `${(Number(id) + 1) % 40}`]));
     const once = chosen(claims, red);
@@ -67,7 +67,7 @@ describe('the choice among claims', () => {
     expect(chosen(claims, red)).toEqual(once);
   });
 
-  it('takes nothing where nothing is red or open', () => {
+  it('picks nothing if no test case failed or is inconclusive', () => {
     expect(chosen([claim('a', ['1'])], [])).toEqual([]);
   });
 });

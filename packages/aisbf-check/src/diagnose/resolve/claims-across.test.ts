@@ -16,11 +16,11 @@ const checks = ['node-health', 'node-models', 'auth-matrix', 'same-inventory', '
 const seeing = (...edits: readonly Edit[]): RunView => diagnosedWith({ checks, edits }).view;
 const home = seeing();
 
-/** Nothing comes back from it directly, and the balancer reaches it. */
+/** Makes a node unresponsive to direct requests, while the balancer still reaches it. */
 const cutOff = instead(http({ node: 'aisbf-2' }), lost('refused'));
 const newConnections = both(http({ node: 'aisbf-2', path: '/' }), (request) => request.kind === 'http' && request.fresh === true);
 
-describe('what only one of two places sees', () => {
+describe('a failure that only one of two vantage points sees', () => {
   it.each([
     [
       'a node that does not respond',
@@ -55,7 +55,7 @@ describe('what only one of two places sees', () => {
     expect(findings[0]).toMatchObject({ title, layer: 'network', attribution: 'attributed' });
   });
 
-  it('a node that responds otherwise: it is named, with the place as the alternative', () => {
+  it('blames a node that responds differently, with the vantage point as the alternative', () => {
     const otherVersion = instead(http({ node: 'aisbf-2', identity: 'ops', path: '/version' }), answered(200, { version: '0.99.92' }));
     const findings = across({ home, office: seeing(otherVersion) });
     expect(findings).toMatchObject([
@@ -64,18 +64,18 @@ describe('what only one of two places sees', () => {
     expect(findings[0]?.evidence.facts).toContain('only from office: the same test cases pass from home');
   });
 
-  it('failures that no rule knows, on every node: the place is named', () => {
+  it('blames the vantage point for failures on every node that no rule explains', () => {
     const strange = instead(both(toNodes, http({ path: /^\/api\/(u\/.*\/models|autoselect)$/ })), answered(418, { detail: 'teapot' }));
     expect(namesOf(across({ home, office: seeing(strange) }))).toEqual(['failures-correlate-with-vantage: vantage office']);
   });
 });
 
-it('a node that is down for all of three places is down', () => {
+it('reports a node as down if all three vantage points cannot reach it', () => {
   const down = diagnosed(stored('node-down@aisbf-2')).view;
   expect(namesOf(across({ home: down, office: down, cloud: down }))).toEqual(['node-unreachable: node guwebalo']);
 });
 
-it('two of three places cannot reach a node: both links are named', () => {
+it('blames both links if two of three vantage points cannot reach a node', () => {
   const without = seeing(cutOff);
   expect(namesOf(across({ home, office: without, cloud: without })).toSorted()).toEqual([
     'vantage-cannot-reach: node aisbf-2,vantage cloud',

@@ -12,7 +12,10 @@ interface VantageClaim {
 }
 
 /** Returns the other vantage points that ran the same test cases without making the claim, and how many of those test cases failed. */
-function resultsElsewhere(seen: readonly VantageClaim[], vantages: readonly VantageView[]): { readonly from: readonly string[]; readonly failed: number } {
+function resultsElsewhere(
+  seen: readonly VantageClaim[],
+  vantages: readonly VantageView[],
+): { readonly from: readonly string[]; readonly failed: number } {
   const failures = new Set(seen.flatMap(({ view, claim }) => casesNamed(view, claim.explains).filter(failed).map(caseName)));
   const others = vantages.filter((one) => !seen.some(({ view }) => view === one));
   const same = others.map(({ vantage, cells }) => ({

@@ -61,7 +61,8 @@ const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'bal
 function involvesSuspect(suspect: Suspect, testCase: JudgedCase, observation: Observation): boolean {
   const { factor, level } = suspect;
   const target = targetOf(observation);
-  if (factor === 'node') return target === `${NODE_PREFIX}${level}` || (target === 'balancer' && (servedBy(observation) ?? level) === level);
+  if (factor === 'node')
+    return target === `${NODE_PREFIX}${level}` || (target === 'balancer' && (servedBy(observation) ?? level) === level);
   if (factor === 'entry') return target === 'balancer';
   if (factor === 'provider') return providersOf(testCase).includes(level);
   if (factor === 'identity') return testCase.cell.identity === level || observation.question.factors.identity === level;
@@ -82,13 +83,17 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
   const explainedCases = casesNamed(view, cells);
   // A shared suspect such as a store affects every target where the finding has a failed probe, and the balancer in front of such a node.
   const isShared = specificSuspects.length < finding.culprits.length;
-  const affectedTargets = new Set(isShared ? explainedCases.flatMap((testCase) => evidenceOf(testCase, view).filter(isFailedProbe).map(targetOf)) : []);
+  const affectedTargets = new Set(
+    isShared ? explainedCases.flatMap((testCase) => evidenceOf(testCase, view).filter(isFailedProbe).map(targetOf)) : [],
+  );
   if ([...affectedTargets].some((place) => place.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
   const checks = new Set(explainedCases.filter(failed).map(({ cell }) => cell.check));
   return (testCase, failedProbes) => {
     // Without a failed probe of its own, the test case is explained if those it was to be compared with failed.
     if (failedProbes.length === 0) return needsOtherResults(testCase) && checks.has(testCase.cell.check);
-    return failedProbes.some((probe) => affectedTargets.has(targetOf(probe)) || specificSuspects.some((suspect) => involvesSuspect(suspect, testCase, probe)));
+    return failedProbes.some(
+      (probe) => affectedTargets.has(targetOf(probe)) || specificSuspects.some((suspect) => involvesSuspect(suspect, testCase, probe)),
+    );
   };
 }
 

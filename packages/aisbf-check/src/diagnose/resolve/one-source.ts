@@ -66,7 +66,10 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Se
   const ids = new Set(effects.map(({ id }) => id));
   const overlapping = claims.filter(({ explains }) => explains.some((id) => ids.has(id)));
   // A claim about a setting is kept, because it says why requests fail and not only where.
-  if (!effects.some((testCase) => restsOn(testCase, source)) || overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting'))
+  if (
+    !effects.some((testCase) => restsOn(testCase, source)) ||
+    overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting')
+  )
     return claims;
   const isSymptom = (claim: Claim): boolean => {
     const evidenceCases = casesNamed(view, claim.restsOn ?? claim.explains);
@@ -85,7 +88,9 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Se
   if (symptoms.length === 0 && !effects.some(failed) && hasFaultyEnd(claims, source)) return claims;
   const explains = [...new Set([...symptoms.flatMap((part) => part.explains), ...[...ids].filter((id) => !explained.has(id))])];
   const mergedClaim = { ...(sourceClaim ?? generalClaim(source)), explains };
-  return sourceClaim === undefined ? [...others, mergedClaim] : claims.flatMap((one) => (one === sourceClaim ? mergedClaim : symptoms.includes(one) ? [] : one));
+  return sourceClaim === undefined
+    ? [...others, mergedClaim]
+    : claims.flatMap((one) => (one === sourceClaim ? mergedClaim : symptoms.includes(one) ? [] : one));
 }
 
 /**

@@ -17,7 +17,7 @@ function observations(kind: 'redis' | 'sql', count: number, durationMs: number, 
 const silence: Outcome = { kind: 'unanswered', class: 'store-timeout', message: '' };
 const rows: Outcome = { kind: 'answered', answer: { kind: 'sql', rows: [] } };
 
-test('a place that never responds while others do is silent by itself', () => {
+test('finds a target that never responds while others do', () => {
   const responses = observations('sql', 10, 500, rows);
   expect(silentPlaces(seenOf([...responses, ...observations('redis', 2, 5200, silence)]))).toEqual(new Set(['redis']));
 });

@@ -88,7 +88,10 @@ function isOutlier(name: string, { late, inTime, isOf, seen }: TimedCases): bool
     late.filter((testCase) => !isOf(testCase, name)),
     seen,
   );
-  return (inTimeHere === 0 && lateHere.length >= MIN_FAILURES_IF_ALWAYS_LATE && here > 1) || binomialTail(here, here + elsewhere, share) < SIGNIFICANCE_LEVEL;
+  return (
+    (inTimeHere === 0 && lateHere.length >= MIN_FAILURES_IF_ALWAYS_LATE && here > 1) ||
+    binomialTail(here, here + elsewhere, share) < SIGNIFICANCE_LEVEL
+  );
 }
 
 /** The search stops after this many outliers, because each round scans all test cases. */

@@ -69,20 +69,20 @@ const healthy = Array.from({ length: 100 }, (_, index): Sent => ({ node: `n${ind
 const lostAt = (...places: readonly number[]): readonly Sent[] =>
   healthy.map((sent, index) => (places.includes(index) ? { ...sent, code: 'no-answer' } : sent));
 
-test('a busy machine blames nobody for dropped connections', () => {
+test('blames no component for dropped connections on a busy machine', () => {
   expect(results(lostAt(3, 33), busy)).toEqual(['observer-failed', 'observer-failed']);
 });
 
-test('a single pause hits many at once: still nobody', () => {
+test('blames no component if a single pause delays many requests at once', () => {
   expect(results(lostAt(0, 3, 6, 9), busy)).toEqual(Array(4).fill('observer-failed'));
 });
 
-test('a machine with time to spare is sure of what it saw', () => {
+test('keeps all failures if the machine was not busy', () => {
   expect(results(lostAt(3), { ...busy, starved: [] })).toEqual(['no-answer']);
   expect(results(lostAt(3), undefined)).toEqual(['no-answer']);
 });
 
-test('how fast MySQL responds is no matter of a busy machine', () => {
+test('does not judge the speed of MySQL on a busy machine', () => {
   const verdict = { status: 'fail', code: 'slow', reason: '', evidence: [], data: { ms: 600 } } as const;
   const testCase: JudgedCase = { id: 's', cell: { check: 'database-state', part: 'speed' }, factors: {}, verdict };
   const statusOn = (observer: ObserverHealth) => withoutOwnDelays([testCase], seenOf([]), observer)[0]?.verdict.status;
@@ -92,7 +92,7 @@ test('how fast MySQL responds is no matter of a busy machine', () => {
   expect(statusOn({ ...busy, starved: [], waitingShare: 0.5 })).toBe('not-applicable');
 });
 
-test('a database for which every look-up waited is slow by itself', () => {
+test('keeps a slow database if every lookup was slow', () => {
   const statusWith = (lookUpMs: number) => {
     const verdict = { status: 'fail', code: 'slow', reason: '', evidence: [], data: { ms: 417, lookUpMs } } as const;
     const testCase: JudgedCase = { id: 's', cell: { check: 'database-state', part: 'speed' }, factors: {}, verdict };
@@ -101,13 +101,13 @@ test('a database for which every look-up waited is slow by itself', () => {
   expect([statusWith(418), statusWith(240)]).toEqual(['fail', 'not-applicable']);
 });
 
-test('half a second without a processor does not delay a response by six seconds', () => {
+test('does not explain a delay of 6 seconds with a pause of half a second', () => {
   const late = healthy.map((sent, index): Sent => (index === 3 ? { ...sent, code: 'no-answer', durationMs: 6000 } : sent));
   expect(results(late, { ...busy, starved: [[1000, 1500]] })).toEqual(['no-answer']);
   expect(results(late, { ...busy, starved: [[1000, 3000]] })).toEqual(['observer-failed']);
 });
 
-test('where most waited longer than pauses explain, the others are believed too', () => {
+test('keeps all failures if most took longer than the pauses explain', () => {
   const lost = (index: number, durationMs: number): Sent => ({
     node: `n${index % 3}`,
     code: 'no-answer',
@@ -120,7 +120,7 @@ test('where most waited longer than pauses explain, the others are believed too'
   expect(results(mostlyShort, { ...busy, starved: [[500, 1500]] })).toContain('observer-failed');
 });
 
-test('of several lost responses one that half a second does not explain is enough', () => {
+test('keeps a failure if the pause does not explain one of its lost responses', () => {
   const outcome: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: '' };
   const observations = [11_000, 3_000, 3_000].map(
     (durationMs, nth): Observation => ({
@@ -143,28 +143,28 @@ test('of several lost responses one that half a second does not explain is enoug
   expect(statusWith(['r0', 'r1', 'r2'])).toBe('fail');
 });
 
-test('a busy machine resets no new connection', () => {
+test('keeps the reset of a new connection on a busy machine', () => {
   const reset = healthy.map((sent, index): Sent => (index < 3 ? { ...sent, code: 'no-answer', fresh: true } : sent));
   expect(results(reset, busy)).toEqual(Array(3).fill('no-answer'));
 });
 
-test('refused connections do not depend on our speed', () => {
+test('keeps refused connections on a busy machine', () => {
   const refused = healthy.map((sent, index) => (index === 3 ? { ...sent, code: 'no-answer', errorClass: 'refused' } : sent));
   expect(results(refused, busy)).toEqual(['no-answer']);
 });
 
-test('a node that drops connections again and again, and no other does, is to blame all the same', () => {
+test('blames a node if it alone drops connections repeatedly', () => {
   expect(results(lostAt(0, 12, 21, 30, 42, 51, 60, 72), busy)).toEqual(Array(8).fill('no-answer'));
 });
 
-test('so is one that takes many times as long as the others for everything, however few of its limits are broken', () => {
+test('blames a node that is far slower than the others, even if it exceeds few limits', () => {
   const slow = lostAt(1, 31).map((sent): Sent => ({ ...sent, errorClass: 'headers-timeout', durationMs: sent.node === 'n1' ? 5000 : 50 }));
   expect(results(slow, busy)).toEqual(['no-answer', 'no-answer']);
   const alike = slow.map((sent): Sent => ({ ...sent, durationMs: 5000 }));
   expect(results(alike, busy)).toEqual(['observer-failed', 'observer-failed']);
 });
 
-test('so is one that never responded', () => {
+test('blames a node that never responded', () => {
   const silent = healthy.map((sent) => (sent.node === 'n1' ? { ...sent, code: 'no-answer', errorClass: 'headers-timeout' } : sent));
   expect(new Set(results(silent, busy))).toEqual(new Set(['no-answer']));
 });
@@ -200,7 +200,7 @@ test.each([
   expect(judged?.verdict.status).toBe(status);
 });
 
-test('a provider is not late for the node that it is asked through', () => {
+test('does not blame a provider for a slow node in front of it', () => {
   // n1 responds to nothing; p is asked there again and again, and once elsewhere, where this machine was too busy.
   const sent = healthy.map((one, index): Sent => {
     if (one.node === 'n1') return { ...one, code: 'no-answer', ...(index % 2 === 0 ? { provider: 'p' } : {}) };
@@ -209,7 +209,7 @@ test('a provider is not late for the node that it is asked through', () => {
   expect(results(sent, busy).filter((code) => code === 'observer-failed')).toHaveLength(1);
 });
 
-test('a limit that the load of this machine alone breaks has no result, one that it does not explain stays open', () => {
+test('marks an exceeded limit as not applicable if the load explains it, and as inconclusive otherwise', () => {
   const verdict = { status: 'fail', code: 'too-slow', reason: '', evidence: [], data: { ms: 9000, againMs: 6000, max: 4000 } } as const;
   const testCase: JudgedCase = { id: 'l', cell: { check: 'latency', node: 'n1' }, factors: {}, verdict };
   const statusOn = (waitingShare: number) => withoutOwnDelays([testCase], seenOf([]), { ...busy, waitingShare })[0]?.verdict.status;

@@ -5,10 +5,10 @@ import type { JudgedCase } from '../../../judge/run-view.js';
 import { caseId } from '../../../model/case-id.js';
 import { attributeRemainder } from './attribution.js';
 
-/** True of three ids in ten, without any order. */
+/** True for a pseudo-random 3 in 10 ids. */
 const failsByChance = (id: string): boolean => createHash('sha256').update(id).digest().readUInt8() < 0.3 * 256;
 
-/** So many nodes with test cases of every route and identity, of which a third fail here and there; and how often a test case's fields were looked at. */
+/** Builds test cases for every node, route and identity, of which a third fail at random, and counts the reads of their fields. */
 function scattered(nodes: number) {
   const looked = { times: 0 };
   const cells = Array.from({ length: nodes }, (_, node) => node).flatMap((node) =>
@@ -32,7 +32,7 @@ function scattered(nodes: number) {
   return { cells, looked };
 }
 
-test('twice the cells that fail here and there take no more than twice the work to attribute', () => {
+test('attributing twice as many randomly failing test cases takes at most twice the work', () => {
   const work = (nodes: number): number => {
     const { cells, looked } = scattered(nodes);
     expect(attributeRemainder(cells).map(({ kind }) => kind)).toEqual(['unattributed']);

@@ -13,8 +13,8 @@ const allOf = (cases: Cases) => ({ failed: count(cases), of: count(cases) });
 const odd = 'unexpected-content';
 const chats = { check: 'route-matrix', entry: 'direct' } as const;
 
-describe('what no rule knows', () => {
-  it('is attributed to the one level that separates it', () => {
+describe('a failure that no rule explains', () => {
+  it('is attributed to the one level that separates failures from passes', () => {
     const [finding, ...more] = find(failing({ check: 'route-matrix', route: 'support-private' }, odd));
     expect(more).toEqual([]);
     expect(finding).toMatchObject({
@@ -25,7 +25,7 @@ describe('what no rule knows', () => {
     });
   });
 
-  it('is attributed to a pair where no level separates it', () => {
+  it('is attributed to a pair if no single level separates it', () => {
     const [finding, ...more] = find(failing({ check: 'auth-matrix', node: 'aisbf-3', identity: 'alice' }, odd));
     expect(more).toEqual([]);
     expect(finding).toMatchObject({
@@ -36,7 +36,7 @@ describe('what no rule knows', () => {
     expect(finding?.culprits.map((suspect) => suspect.level)).toEqual(['aisbf-3', 'alice']);
   });
 
-  it('is ambiguous where two failures could be chance', () => {
+  it('is ambiguous if two failures could be random', () => {
     // Whether the balancer gave that node such a chat too differs from one recording to the next.
     const direct = { ...view, cells: view.cells.filter(({ cell }) => cell.route !== 'support-private' || cell.entry === 'direct') };
     const [finding] = diagnoseFully(
@@ -47,7 +47,7 @@ describe('what no rule knows', () => {
     expect(finding?.culprits.map((suspect) => suspect.level)).toEqual(['aisbf-3', 'support-private']);
   });
 
-  it('is aliased where two levels were never apart, with an ask that would tell', () => {
+  it('is aliased if two levels always occurred together, with a probe that would distinguish them', () => {
     const [finding] = find(failing({ check: 'route-matrix', identity: 'bob' }, 'not-declared'));
     expect(finding?.attribution).toBe('aliased');
     const named = [finding?.culprits, ...(finding?.rivals ?? [])].flat().map((suspect) => suspect?.level);
@@ -55,12 +55,12 @@ describe('what no rule knows', () => {
     expect(finding?.firstCheck).toContain('with identity bob that does not involve route bob-own');
   });
 
-  it('is everything where every cell fails', () => {
+  it('is attributed to everything if every test case fails', () => {
     const [finding] = find(failing({ check: 'node-models' }, 'unexpected-status'));
     expect(finding).toMatchObject({ id: 'everything-fails', attribution: 'everything', culprits: [{ factor: 'everything', level: '*' }] });
   });
 
-  it('is attributed to a level that fails in part, with the passes counted', () => {
+  it('is attributed to a level that fails only sometimes, and the passes are counted', () => {
     // Chats through the balancer count for the node that served them.
     const served = (...nodes: readonly string[]) =>
       view.cells.filter(
@@ -85,12 +85,12 @@ describe('what no rule knows', () => {
     expect(finding).toMatchObject({ id: 'failures-correlate-with-node', title: 'Failures correlate with nodes aisbf-1 and aisbf-2' });
   });
 
-  it('is one finding for one cause, whatever number of checks it shows in', () => {
+  it('is one finding for one cause, however many checks it affects', () => {
     const findings = find(failing({ check: ['node-models', 'clock-skew', 'same-version'], node: 'aisbf-3' }, odd));
     expect(findings.map(({ id, checks }) => ({ id, checks: checks.length }))).toEqual([{ id: 'failures-correlate-with-node', checks: 3 }]);
   });
 
-  it('is one finding where it shows in two checks of three', () => {
+  it('is one finding if it affects two of three checks', () => {
     const findings = find(
       failing({ check: ['auth-matrix', 'same-inventory'], node: 'aisbf-3' }, odd),
       failing({ check: 'identities', node: 'aisbf-1', part: 'accepted' }, odd),
@@ -106,7 +106,7 @@ describe('what no rule knows', () => {
     expect(findings.map(({ id }) => id).toSorted()).toEqual(['everything-fails', 'failures-correlate-with-node']);
   });
 
-  it('is never silent: a lone red cell is unattributed, without culprits', () => {
+  it('is always reported: a single failed test case is unattributed and has no suspects', () => {
     const [finding, ...more] = find(failing({ check: 'prefix-isolation', part: 'declared' }, 'unexpected-content'));
     expect(more).toEqual([]);
     expect(finding).toMatchObject({

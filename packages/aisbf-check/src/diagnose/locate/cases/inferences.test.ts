@@ -9,11 +9,11 @@ import type { RunView } from '../../../judge/run-view.js';
 import { metProviders, namedProviders } from '../../facts/served-provider.js';
 import { attributionsOf } from './remainder.js';
 
-/** What the general engine names, without any rule. */
+/** Returns the suspects that the statistical engine finds without any rule. */
 const located = (view: RunView): readonly string[] =>
   attributionsOf(view, new Set()).map(({ culprits }) => culprits.map(({ factor, level }) => `${factor} ${level}`).join(', '));
 
-it('a rotation met the one provider that its responses do not name', () => {
+it('infers that a response without a provider name came from the only provider that omits it', () => {
   // Completions of alpha and gamma name their provider, those of beta do not.
   const ofBeta = healthy().observations.find(
     ({ question }) => question.kind === 'http' && question.chat?.stream !== true && question.factors.provider === 'beta',
@@ -28,11 +28,11 @@ it('a rotation met the one provider that its responses do not name', () => {
   expect(new Set(own.flatMap((testCase) => metProviders(testCase, namedProviders(cells))))).toEqual(new Set(['beta']));
 });
 
-it('a store that fails by itself and on several nodes fails one more node', () => {
+it('merges one more failing node into a store that fails directly and on several nodes', () => {
   const oneMore = failing({ check: 'shared-cache', part: 'write', node: 'xilokimu' }, 'key-nowhere');
   expect(located(withResults(diagnosed(stored('redis-emptied')).view, [oneMore]))).toEqual(['store redis']);
 });
 
-it('what is no longer sent to a slow balancer speaks against it', () => {
+it('counts requests that were skipped for a slow balancer as evidence against it', () => {
   expect(located(diagnosed(stored('balancer-slow')).view)).toEqual(['entry balancer']);
 });
