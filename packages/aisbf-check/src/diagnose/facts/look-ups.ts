@@ -35,7 +35,13 @@ export const failsLike = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
 /** Every test case of these checks needs the node's database. */
-const DATABASE_CHECKS: readonly CheckId[] = ['shared-database', 'revocation', 'config-convergence', 'same-user-config', 'dashboard-session'];
+const DATABASE_CHECKS: readonly CheckId[] = [
+  'shared-database',
+  'revocation',
+  'config-convergence',
+  'same-user-config',
+  'dashboard-session',
+];
 
 /** True if the node must read its database: for a token that is not in its own file, or for something that a user has saved. */
 const needsDatabase = (view: RunView, { cell }: JudgedCase): boolean =>

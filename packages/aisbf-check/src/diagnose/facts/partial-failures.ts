@@ -26,7 +26,8 @@ export function failsAsWhole(view: RunView, node: string, example: JudgedCase): 
   const nodeCases = directCasesOn(view, node);
   if (isTurnedAway(example)) return nodeCases.some(isTurnedAway);
   const sameFailures = nodeCases.filter((testCase) => failsWithSameCode(testCase, example));
-  const isNeverInTime = failedWith(example, 'too-slow') && !nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && passed(testCase));
+  const isNeverInTime =
+    failedWith(example, 'too-slow') && !nodeCases.some((testCase) => isOfCheck(testCase, 'latency') && passed(testCase));
   return sameFailures.some((testCase) => isNeverInTime || !isChat(testCase));
 }
 

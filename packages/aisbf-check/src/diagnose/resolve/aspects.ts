@@ -11,7 +11,9 @@ const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const blockedAspectCases = oncePer((view: RunView) => view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)));
+const blockedAspectCases = oncePer((view: RunView) =>
+  view.cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlocked(testCase)),
+);
 
 /** Extends a claim (a proposed finding) to the latency, cost and streaming test cases that were blocked by a chat it explains. */
 export function withAspects(view: RunView, claim: Claim): Claim {
