@@ -63,7 +63,7 @@ function found(edits: readonly Edit[], more: readonly string[] = [], otherwise: 
     .toSorted((a, b) => nodes.indexOf(a.nodes[0] ?? '') - nodes.indexOf(b.nodes[0] ?? ''));
 }
 
-/** How it is called, what those nodes respond, and the further checks that see it. */
+/** The finding, the responses of the faulty nodes, and the additional checks that detect the fault. */
 const wrongs: readonly (readonly [string, (sick: readonly string[]) => readonly Edit[], (readonly string[])?])[] = [
   ['node-unreachable', down],
   ['node-completions-fail', (sick) => [instead(to(sick, isChat), serverError)]],
@@ -103,7 +103,7 @@ const wrongs: readonly (readonly [string, (sick: readonly string[]) => readonly 
   ['balancer-misses-node', (sick) => [patched(servedBy(sick), () => ({ servedBy: { raw: 'the first', node: nodes[0] ?? '' } }))]],
 ];
 
-describe.each([1, 2, 3])('the same on %i of five nodes', (many) => {
+describe.each([1, 2, 3])('the same fault on %i of five nodes', (many) => {
   const sick = nodes.slice(-many);
 
   it.for(wrongs)('%s names each of them, and blames nothing else', ([id, edits, more]) => {
@@ -146,7 +146,7 @@ describe('nodes that each have a rotation under another name', () => {
     );
   const foundOn = (sick: readonly string[]) => found([...sick.map(renamed), unknown(sick)], ['same-inventory']);
 
-  it.each([1, 2, 3])('are named, and nothing else, where they are %i of five', (many) => {
+  it.each([1, 2, 3])('are the only suspects if they are %i of five', (many) => {
     const sick = nodes.slice(-many);
     expect(foundOn(sick)).toEqual(sick.map((node) => ({ id: 'node-config-differs', nodes: [node] })));
   });
@@ -196,35 +196,35 @@ describe.each([
   });
 });
 
-describe('what every node shows', () => {
+describe('a fault on every node', () => {
   const ids = (edits: readonly Edit[]): readonly string[] => found(edits).map(({ id }) => id);
 
   it.each([
     ['node-slow', 'every-node-slow', (some: readonly string[]) => late(some)],
     ['node-rate-limits', 'every-node-rate-limits', limited],
     ['node-drops-connections', 'every-node-drops-connections', dropping],
-  ])('is no %s, but %s; all but one are', (own, every, edits) => {
+  ])('is not %s but %s, unless one node is healthy', (own, every, edits) => {
     expect(found(edits(nodes))).toEqual([{ id: every, nodes: [] }]);
     expect(ids(edits(nodes.slice(1)))).toEqual(nodes.slice(1).map(() => own));
   });
 
-  it('beside a dead one, which cannot be judged, is that all the same', () => {
+  it('is still reported for every node if another node is down', () => {
     const [dead = '', ...living] = nodes;
     expect(ids([...dropping(living), ...down([dead])]).toSorted()).toEqual(['every-node-drops-connections', 'node-unreachable']);
   });
 
-  it('is not said of the only one that can be judged', () => {
+  it('is reported for one node if all others are down', () => {
     const [judged = '', ...dead] = nodes;
     expect(found([...limited([judged]), ...down(dead)]).filter(({ id }) => id !== 'node-unreachable')).toEqual([
       { id: 'node-rate-limits', nodes: [judged] },
     ]);
   });
 
-  it('where one provider is in time is slow providers', () => {
+  it('blames the slow providers if one provider responds in time', () => {
     expect(ids(late(nodes, over('beta', 'gamma')))).toEqual(['provider-slow', 'provider-slow']);
   });
 
-  it('of a lone provider is that provider', () => {
+  it('blames the provider if only that provider is slow', () => {
     expect(ids(late(nodes, over('alpha')))).toEqual(['provider-slow']);
   });
 

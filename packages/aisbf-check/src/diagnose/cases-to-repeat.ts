@@ -12,32 +12,33 @@ import { attributionsOf, remainderOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 
-/** So many requests are sent before all outcomes are looked at again; in large clusters, where that takes seconds, all at once. */
-const BATCH = 8;
-const LARGE = 5000;
+/** At most this many requests are sent before the results are evaluated again. */
+const MAX_BATCH_REQUESTS = 8;
+/** With more test cases than this, an evaluation takes seconds, so all repeats are sent in one batch. */
+const LARGE_RUN_CASES = 5000;
 
-/** What took longer is not repeated: the run would wait for it each time. */
-const QUICK_MS = 1000;
+/** A test case with a slower request is not repeated, because the run would wait for it each time. */
+const MAX_REPEATED_REQUEST_MS = 1000;
 
 export interface RepeatLimits {
-  /** So many requests may all of them together take. */
+  /** The maximum number of requests for all repeats together. */
   readonly most: number;
-  /** What they may do beside reading. */
+  /** The side effects that the repeats may have. */
   readonly allow: readonly Allowance[];
 }
 
 function isQuick({ seen }: RunView, { verdict }: JudgedCase): boolean {
-  return verdict.evidence.every((key) => (seen.get(key)?.durationMs ?? 0) <= QUICK_MS);
+  return verdict.evidence.every((key) => (seen.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
 }
 
-/** It was repeated, and one time told nothing: a request was withheld, or it is none that can be repeated. */
-function cameToNothing({ record: { repeated = [] } }: RunView, { id, attempts }: JudgedCase): boolean {
+/** True if a repeat of the test case gave no result, because a request was withheld or cannot be repeated. */
+function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, attempts }: JudgedCase): boolean {
   return repeated.filter(({ cells }) => cells.includes(id)).length > (attempts?.of ?? 1) - 1;
 }
 
 /**
- * Which test cases to judge once more, because what failed has several explanations: those whose outcome the explanations disagree about most.
- * None where every cause is known, or where nothing would tell more.
+ * Chooses the test cases to run again when the failures have several possible explanations. It prefers those whose result the explanations
+ * predict most differently. The list is empty if every cause is known, or if no repeat would add information.
  */
 export function casesToRepeat(run: RunView, checks: readonly Check[], { most, allow }: RepeatLimits): readonly CaseId[] {
   const view = withoutSpecs(run);
@@ -49,13 +50,13 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most, al
     view.cells.filter((testCase) => failed(testCase) && isProviderCode(testCase.verdict.code)).flatMap(providersOf),
   );
   const byId = new Map(checks.map((check) => [check.id, check]));
-  /** How many requests it takes to judge it again; undefined: it is not repeated. */
+  /** Returns the number of requests that a repeat takes, or undefined if the test case must not be repeated. */
   const priceOf = (judged: JudgedCase): number | undefined => {
     const check = byId.get(judged.cell.check);
     const isAllowed = check?.needs(view.ctx).some((effects) => effects.every((effect) => effect === 'read' || allow.includes(effect)));
-    if (check === undefined || !isAllowed || !isQuick(view, judged) || cameToNothing(view, judged)) return undefined;
+    if (check === undefined || !isAllowed || !isQuick(view, judged) || hadRepeatWithoutResult(view, judged)) return undefined;
     const { requests, completions } = check.worstCase(judged.cell, view.ctx);
-    // Whatever is allowed: one more failure may put a provider into cooldown.
+    // Even if chats are allowed, one more failure may put a provider into cooldown.
     const mayChat = allow.includes('spends') && !providersOf(judged).some((provider) => failedProviders.has(provider));
     return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
@@ -64,17 +65,17 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most, al
     const price = priceOf(cell);
     return price === undefined || price > most ? [] : [{ id: cell.id, price, observation }];
   });
-  const telling = informativeRequests(
+  const informative = informativeRequests(
     probes.map(({ observation }) => observation),
     candidates.map(({ observation }) => observation),
     comparison,
   );
   const chosen = new Set<CaseId>();
-  let left = view.cells.length > LARGE ? most : Math.min(BATCH, most);
-  for (const { id, price } of telling.flatMap((at) => candidates[at] ?? [])) {
-    if (chosen.has(id) || price > left) continue;
+  let remainingRequests = view.cells.length > LARGE_RUN_CASES ? most : Math.min(MAX_BATCH_REQUESTS, most);
+  for (const { id, price } of informative.flatMap((at) => candidates[at] ?? [])) {
+    if (chosen.has(id) || price > remainingRequests) continue;
     chosen.add(id);
-    left -= price;
+    remainingRequests -= price;
   }
   return [...chosen];
 }

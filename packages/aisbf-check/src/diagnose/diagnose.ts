@@ -54,23 +54,23 @@ function findingOf(view: RunView, claim: Claim): Finding {
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
-  const claimsFrom = (one: RunView): readonly Claim[] => rules.flatMap((rule) => rule.propose(one)).map((claim) => withAspects(one, claim));
+  const claimsFrom = (vantage: RunView): readonly Claim[] => rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withAspects(vantage, claim));
   return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
 }
 
-/** The claims of definitions and rules that account for what failed. */
+/** Returns the claims (proposed findings) of the rules, after conflicts between them are resolved. */
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
-  const rest = withoutCases(view, explainedBy(exclusive));
-  const resolved = resolveClaims(rest, proposedBy(rest, otherRules));
-  return [...exclusive, ...resolved, ...claimsForExceededLimits(rest, explainedBy(resolved))];
+  const remaining = withoutCases(view, explainedBy(exclusive));
+  const resolved = resolveClaims(remaining, proposedBy(remaining, otherRules));
+  return [...exclusive, ...resolved, ...claimsForExceededLimits(remaining, explainedBy(resolved))];
 }
 
-/** What a diagnosis claims. To locate what no rule explains takes longer than all rules, so it is done when somebody asks for it. */
+/** The claims of a diagnosis. Statistical attribution takes longer than all rules together, so `all` computes it only on demand. */
 interface Claims {
   readonly byRules: readonly Claim[];
-  /** Those of rules, and those of the attribution for the rest. */
+  /** Returns the claims of the rules, and those of the statistical attribution for the remaining failures. */
   readonly all: () => readonly Claim[];
 }
 
@@ -103,7 +103,7 @@ function excusedBy(view: RunView, { finding, cells }: Cause): readonly CaseId[] 
 /** True if a finding says only that some requests fail at a component, in no order. That rests on failure rates alone. */
 const hasNoKnownPattern = ({ id, pattern }: Finding): boolean => id === 'requests-fail' && (pattern === 'some' || pattern === 'by-worker');
 
-/** The fewest checks that lead to a finding again. Undefined where it takes all, or where its rule knows a better way to show it. */
+/** Returns the fewest checks that reproduce a finding. Returns undefined if that takes all checks, or if its rule suggests a better command. */
 export function checksThatShow(view: RunView, { id, culprits }: Finding): readonly string[] | undefined {
   const claim = claimsIn(view, allRules)
     .all()
@@ -118,8 +118,8 @@ const bySeverity = (a: Finding, b: Finding): number =>
   b.evidence.inside.failed - a.evidence.inside.failed;
 
 /**
- * From a judged record to findings: definitions and rules make claims, the surest are taken one after the other, the rest
- * goes to attribution by failure rates, and what is left is an `unattributed` finding. Pure.
+ * Turns the results of a run into findings, without side effects. Rules propose claims, and the strongest are accepted one by one. The
+ * remaining failures are attributed to components by their failure rates. Failures that still have no cause make an `unattributed` finding.
  *
  * @param now decides which waivers still hold
  */
@@ -131,31 +131,27 @@ export function diagnoseFully(
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
   const builtIn = withoutSpecs(view);
-  const findings = applyWaivers(
-    view.ctx.cluster,
-    [
-      ...claims.map((claim) =>
-        findingOf(view, withTimeouts(view, isSpecClaim(claim) ? claim : withPattern(builtIn, withQuotedError(builtIn, claim)))),
-      ),
-      ...coverageFindingsOf(view),
-    ],
-    now,
-    isNarrowed(view.record.started) || gapsIn(view.record).length > 0,
-  );
-  // Waivers mark findings in their places and add their own after them.
-  const causes = claims.flatMap((claim, at): readonly Cause[] =>
-    findings[at] === undefined
-      ? []
-      : [
-          {
-            finding: findings[at],
-            cells: claim.explains,
-            restsOn: claim.restsOn,
-            ...((isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(findings[at])) && { isCorrelation: true }),
-            ...(findings[at].id === 'requests-fail' && { isGeneral: true }),
-          },
-        ],
-  );
+  const describeClaim = (claim: Claim): Finding => {
+    const detailed = isSpecClaim(claim) ? claim : withPattern(builtIn, withQuotedError(builtIn, claim));
+    return findingOf(view, withTimeouts(view, detailed));
+  };
+  const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view)];
+  const isPartialRun = isNarrowed(view.record.started) || gapsIn(view.record).length > 0;
+  const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, isPartialRun);
+  // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
+  const causes = claims.flatMap((claim, index): readonly Cause[] => {
+    const finding = findings[index];
+    if (finding === undefined) return [];
+    return [
+      {
+        finding,
+        cells: claim.explains,
+        restsOn: claim.restsOn,
+        ...((isAttributed(claim) || isSpecClaim(claim) || hasNoKnownPattern(finding)) && { isCorrelation: true }),
+        ...(finding.id === 'requests-fail' && { isGeneral: true }),
+      },
+    ];
+  });
   return {
     findings: [...findings].sort(bySeverity),
     explained: new Set([...causes.flatMap((cause) => excusedBy(view, cause)), ...missingResults(view, causes)]),
@@ -163,7 +159,7 @@ export function diagnoseFully(
   };
 }
 
-/** {@link diagnoseFully}, the findings only. */
+/** Returns only the findings of {@link diagnoseFully}. */
 export function diagnose(view: RunView, now: Date): readonly Finding[] {
   return diagnoseFully(view, now).findings;
 }

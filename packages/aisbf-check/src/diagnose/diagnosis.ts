@@ -1,21 +1,23 @@
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 
+/** The root causes that were found in the results of a run. */
 export interface Diagnosis {
-  /** Most severe first; of equals those not waived, then those that account for more. */
+  /** Sorted by severity, highest first. Within a severity, waived findings come last, and those with more failures come first. */
   readonly findings: readonly Finding[];
-  /** Test cases that some finding accounts for, red, unknown and not evaluated ones. */
+  /** The failed, inconclusive and skipped test cases that some finding explains. */
   readonly explained: ReadonlySet<CaseId>;
 }
 
 /** A finding and the test cases it accounts for. */
 export interface Cause {
   readonly finding: Finding;
+  /** The ids of the test cases that the finding explains. */
   readonly cells: readonly CaseId[];
-  /** Those of them that name it; left out: all. */
+  /** The test cases among `cells` that show the cause itself, and not only its effects. Default: all. */
   readonly restsOn?: readonly CaseId[] | undefined;
-  /** Present if failure rates locate it, and nothing names it. */
+  /** Present if only failure rates point to the suspect, and no rule identifies the cause. */
   readonly isCorrelation?: true;
-  /** Present if a pattern locates it, and no definition says more than that requests fail there. */
+  /** Present if a pattern of failures points to the suspect, but the finding says only that requests fail there. */
   readonly isGeneral?: true;
 }

@@ -8,17 +8,17 @@ export interface ClaimParts {
   readonly finding: NamedFinding | MatchedFinding;
   readonly suspects: readonly Suspect[];
   readonly facts: readonly string[];
-  /** The command to run next. Default: the request that failed, else a diagnosis of no more than what shows this finding. */
+  /** The command to run next. Default: a command that repeats the failed request, or that explains its check. */
   readonly next?: string | undefined;
   readonly explains: readonly JudgedCase[];
-  /** True: every declared route goes on, so it is a warning whatever its definition says. */
+  /** True if every declared route still works. The finding is then a warning, whatever its definition says. */
   readonly isHarmless?: boolean;
   readonly comparedWith?: Claim['comparedWith'];
   readonly attribution?: Finding['attribution'];
   readonly rivals?: Finding['rivals'];
 }
 
-/** A claim from its parts, with `attributed` and no rivals where nothing else is said. */
+/** Builds a claim, which is a finding that a rule proposes. By default the suspects count as the cause, without alternatives (`rivals`). */
 export function makeClaim(rule: string, parts: ClaimParts): Claim {
   const { finding, suspects, facts, next, explains } = parts;
   const { comparedWith = 'same-questions', attribution = 'attributed', rivals = [] } = parts;

@@ -23,7 +23,7 @@ describe('a provider in cooldown', () => {
     ]);
   });
 
-  it('on one node, after it failed on another, is the failing', () => {
+  it('is reported as down if it first failed on another node', () => {
     const others: Where = (request, one) => overAlpha(request, one) && request.factors.node !== 'lodibadi';
     expect(ids({ record, edits: [resting(others)] })).toEqual(['provider-down-covered']);
   });
@@ -45,21 +45,21 @@ describe('a node that fails a chat over one provider', () => {
       ],
     });
 
-  it('cannot reach it', () => {
+  it('is reported as unable to reach that provider', () => {
     expect(idsWhere('something else')).toContain('node-cannot-reach-provider');
   });
 
-  it('fails by itself where it says the same without a provider', () => {
+  it('is not, if it returns the same error without a provider', () => {
     expect(idsWhere('disk full')).not.toContain('node-cannot-reach-provider');
   });
 });
 
-describe('without a look by the nodes own account', () => {
+describe("without a probe with the nodes' MySQL account", () => {
   const record = stored('all-nodes-fell-back');
   const first = (options: RerunOptions) =>
     diagnosedRerun({ record, checks: checksNamed('node-health', 'identities', 'shared-database'), ...options }).findings[0];
 
-  it('nodes that all use another database and a schema visible twice are aliased', () => {
+  it('a schema that is visible twice remains an alternative cause', () => {
     const { mysql } = record.started.cluster;
     expect(first({ cluster: { ...(mysql && { mysql: omit(mysql, ['nodesAccount']) }) } })).toMatchObject({
       id: 'no-node-uses-the-database',
@@ -69,7 +69,7 @@ describe('without a look by the nodes own account', () => {
     });
   });
 
-  it('which could not look: the same', () => {
+  it('the same holds if that probe fails', () => {
     const edits = [instead((request) => request.kind === 'sql' && request.account === 'nodes', unanswered('store-error'))];
     expect(first({ edits })).toMatchObject({ id: 'no-node-uses-the-database', attribution: 'aliased' });
   });
@@ -78,7 +78,7 @@ describe('without a look by the nodes own account', () => {
 describe.each([
   ['Redis', ['redis'], ['redis-health', 'prefix-isolation'], 'cache-unreachable'],
   ['MySQL', ['sql', 'bracket'], ['database-state', 'shared-database', 'migration-level'], 'database-unreachable'],
-])('%s that does not answer here', (_store, kinds, own, finding) => {
+])('%s that is unreachable from here', (_store, kinds, own, finding) => {
   const gone = instead((request) => kinds.includes(request.kind), unanswered('store-refused'));
   const idsWhere = (outcome: Outcome) =>
     ids({ checks: [...checks, ...checksNamed(...own)], edits: [gone, instead(http({ node: 'aisbf-3' }), outcome)] });
@@ -95,7 +95,7 @@ describe.each([
 });
 
 describe('a node that is cut from the database', () => {
-  it('is named by what the others do where this run cannot ask the database', () => {
+  it('is found by comparison with other nodes if the run cannot query the database', () => {
     expect(ids({ record: stored('node-cut-from-mysql@aisbf-3'), checks: [...checks, ...checksNamed('auth-matrix')] })).toEqual([
       'node-cannot-reach-database',
     ]);
@@ -103,7 +103,7 @@ describe('a node that is cut from the database', () => {
 });
 
 describe('a node that is slow', () => {
-  it('and loses new connections as well is said to do both', () => {
+  it('gets two findings if it also drops new connections', () => {
     const node = 'aisbf-3';
     let nth = 0;
     const everyThirdConnection: Where = (request, one) =>
@@ -113,8 +113,8 @@ describe('a node that is slow', () => {
   });
 });
 
-describe('a node that fails now and then', () => {
-  it('is shown with what it did answer: only those of its questions that failed have failed', () => {
+describe('a node that fails intermittently', () => {
+  it('has its failures counted among all its requests', () => {
     const edits = [
       instead(http({ node: 'aisbf-3', path: '/api/models' }), unanswered('reset')),
       instead((request, one) => overAlpha(request, one) && request.factors.node === 'aisbf-3', unanswered('reset')),
@@ -133,17 +133,17 @@ describe('a node that fails now and then', () => {
   });
 });
 
-describe('a node that is silent to us', () => {
+describe('a node that does not respond to this machine', () => {
   const factsIn = (name: string): string =>
     diagnosed(stored(name))
       .findings.flatMap(({ evidence }) => evidence.facts)
       .join('\n');
 
-  it('is said to be reached by the balancer where it answers through it', () => {
+  it('is reported as reachable by the balancer if it responds through it', () => {
     expect(factsIn('q24-node-wants-proxy-protocol')).toContain('the balancer reaches aisbf-2');
   });
 
-  it('is not where the balancer sends to it and gets nothing back', () => {
+  it('is not reported as reachable if the balancer gets no response either', () => {
     expect(factsIn('node-down@aisbf-2')).not.toContain('the balancer reaches');
   });
 });

@@ -45,7 +45,7 @@ describe.each(scenarios)('$title', (scenario) => {
     expect(finding?.evidence.facts.length).toBeGreaterThan(0);
   });
 
-  it('says a next command with variables of the cluster file only', () => {
+  it('suggests a command that uses only variables of the cluster file', () => {
     const { view, findings } = run();
     const { identities, mysql, redis } = view.ctx.cluster;
     const secrets = [...identities.map(({ token }) => token), mysql?.url, redis?.url];
@@ -60,7 +60,7 @@ describe.each(scenarios)('$title', (scenario) => {
     expect(left.map(({ id }) => id)).toEqual(unexplained);
   });
 
-  it('says which failures are inside, and none outside', () => {
+  it('counts failures at the suspects, and none elsewhere', () => {
     const { view, findings } = run();
     const { inside, outside } = findings[0]?.evidence ?? {
       inside: { failed: -1, of: 0 },
@@ -71,7 +71,7 @@ describe.each(scenarios)('$title', (scenario) => {
     expect(inside.failed).toBeLessThanOrEqual(inside.of);
   });
 
-  it('is found from two places as from one', () => {
+  it('is found from two vantage points as from one', () => {
     const { view } = run();
     expect(named(across({ home: view, office: view }))).toEqual([says]);
   });
@@ -94,7 +94,7 @@ it('the edited scenarios give the findings of their snapshot', async () => {
   await expect(sections.join('\n')).toMatchFileSnapshot('../../testing/stored/scenarios/findings.txt');
 });
 
-it('a node whose name leads to no address is looked up, not asked', () => {
+it('suggests a DNS lookup for a node whose name does not resolve', () => {
   const { findings } = diagnosedWith({ checks: ['node-health', 'node-models'], edits: [instead(http({ node: 'aisbf-1' }), lost('dns'))] });
   const finding = findings.find(({ id }) => id === 'node-unreachable');
   expect(finding?.next).toMatch(/^getent hosts \S+$/);

@@ -48,7 +48,7 @@ describe('two nodes', () => {
 describe('one node', () => {
   const oneNode: Changes = { record: 'healthy@6', checks: ['node-health', 'identities', 'route-matrix'] };
 
-  it('is named when it does not answer, and says that this cannot be told from a broken network', () => {
+  it('is named when it does not respond, with a broken network as the alternative', () => {
     const edits = [
       instead(toNodes, lost('refused')),
       patched(http({ balancer: true }), () => ({ status: 502, body: '<h1>Bad Gateway</h1>' })),
@@ -58,7 +58,7 @@ describe('one node', () => {
     ]);
   });
 
-  it('cannot tell a provider from its own way there', () => {
+  it('cannot distinguish a failing provider from the link to it', () => {
     const edits = [instead(withModel(/"gamma\//), answered(500, { detail: 'All connection attempts failed' }))];
     expect(diagnosedWith({ ...oneNode, edits }).findings).toMatchObject([{ id: 'provider-down', attribution: 'aliased' }]);
   });
@@ -80,31 +80,31 @@ describe('without a header that names the upstream', () => {
   const failsThroughBalancer = ({ view }: Diagnosed): boolean =>
     view.cells.some(({ cell, verdict }) => cell.entry === 'balancer' && verdict.status === 'fail');
 
-  it('gives the failures of the balancer to a node that is down, as their share fits', () => {
+  it('attributes failures through the balancer to a node that is down, if their share fits', () => {
     const run = withoutHeader('node-down@aisbf-2');
     expect(failsThroughBalancer(run)).toBe(true);
     expect(ids(run)).toEqual(['node-unreachable']);
   });
 
-  it('gives refusals through the balancer to the node on another database', () => {
+  it('attributes rejections through the balancer to the node on another database', () => {
     const run = withoutHeader('node-on-sqlite@aisbf-2');
     expect(failsThroughBalancer(run)).toBe(true);
     expect(ids(run)).toEqual(['node-on-another-database']);
   });
 });
 
-describe('what is known of rotations', () => {
+describe('the members of rotations', () => {
   const withHidden = (providers: readonly string[]) => {
     const hidden = { model_name: 'hidden', models: providers.map((provider_id) => ({ name: 'chat-model', provider_id })) };
     const listed = patched(http({ path: '/api/rotations' }), ({ body }) => ({ body: JSON.stringify({ ...JSON.parse(body), hidden }) }));
     return ids(diagnosedWith({ record: 'provider-down-covered@alpha', checks: ['route-matrix'], edits: [listed] }));
   };
 
-  it('is read from the nodes: a rotation that no route names and that holds the provider alone is not covered', () => {
+  it('show that a provider is not covered if an undeclared rotation has no other member', () => {
     expect(withHidden(['alpha', 'alpha'])).toEqual(['provider-down']);
   });
 
-  it('is covered where each keeps another', () => {
+  it('show that a provider is covered if each rotation has another member', () => {
     expect(withHidden(['gamma', 'alpha'])).toEqual(['provider-down-covered']);
   });
 });
@@ -167,7 +167,7 @@ describe('versions without a majority', () => {
   });
 });
 
-describe('credentials in part', () => {
+describe('partly rejected credentials', () => {
   it('blames the token, not the database, where other users are known', () => {
     expect(brief(diagnosed(stored('token-inactive@alice')))).toMatchObject([{ id: 'token-unknown-everywhere', culprits: ['lofodilo'] }]);
   });

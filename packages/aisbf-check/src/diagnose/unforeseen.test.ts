@@ -15,7 +15,7 @@ const suspects = (rules: readonly Rule[], view: RunView): readonly string[] =>
 const viewOf = (name: string): RunView => diagnosed(stored(name)).view;
 const healthyBut = (...given: readonly Given[]): RunView => withResults(diagnosed(healthy()).view, given);
 
-describe('without the rule that knows it', () => {
+describe('without a rule for the fault', () => {
   it('a store that all nodes need is one cause', () => {
     expect(suspects([], healthyBut(failing({ check: 'shared-cache', part: 'write' }, 'key-absent')))).toEqual(['store redis']);
   });
@@ -24,11 +24,11 @@ describe('without the rule that knows it', () => {
     expect(suspects([], viewOf('node-other-prefix@aisbf-3'))).toEqual(['node lodibadi']);
   });
 
-  it('every node by itself is everything', () => {
+  it('the same failure on every node blames the whole cluster', () => {
     expect(suspects([], healthyBut(failing({ check: 'dashboard-session', part: 'honoured' }, 'not-honoured')))).toEqual(['everything *']);
   });
 
-  it('so are nodes that fail in different checks, where none is left', () => {
+  it('failures of all nodes in different checks blame the whole cluster', () => {
     const some = failing({ check: 'auth-matrix', node: ['aisbf-1', 'aisbf-2'] }, 'unexpected-content');
     const last = failing({ check: 'same-inventory', node: 'aisbf-3' }, 'unexpected-content');
     expect(suspects([], healthyBut(some, last))).toEqual(['everything *']);
@@ -38,18 +38,18 @@ describe('without the rule that knows it', () => {
     expect(suspects([provider], viewOf('node-down@aisbf-2'))).toEqual(['node guwebalo']);
   });
 
-  it('one provider out of reach of one node stays that', () => {
+  it('a provider that fails through one node blames that pair', () => {
     const route = { check: 'route-matrix', node: 'aisbf-3', route: 'direct-alpha' };
     expect(suspects([provider], healthyBut(failing(route, 'upstream-failed')))).toEqual(['node aisbf-3,provider alpha']);
   });
 
-  it('so does one that failed there once: a node tries several times before it says so', () => {
+  it('a single failure blames the pair too, because a node retries before it reports one', () => {
     const once = viewOf('node-cannot-reach-provider@aisbf-3-gamma');
     expect(once.cells.filter(({ verdict }) => verdict.status === 'fail')).toHaveLength(1);
     expect(suspects([], once)).toEqual(['node lodibadi,provider gamma']);
   });
 
-  it('and one that rests on one node alone; where it rests on all, none of them is the cause', () => {
+  it('a provider disabled on one node blames the pair, and on all nodes blames no node', () => {
     expect(suspects([], viewOf('node-disabled-provider@aisbf-1-alpha'))).toEqual(['node lokiguha,provider alpha']);
     expect(suspects([], viewOf('q13-provider-switched-off'))).toEqual([]);
   });

@@ -26,7 +26,7 @@ const both =
 const asStored = (where: Where): Edit =>
   instead(where, ({ question, outcome }) => healthy().observations.find((one) => one.question.key === question.key)?.outcome ?? outcome);
 
-describe('the way from the balancer to a node', () => {
+describe('the link from the balancer to a node', () => {
   const checks = checksNamed('node-health', 'node-models', 'balancer-parity');
   const badGateway = (where: Where): Edit =>
     patched(where, ({ headers }) => ({
@@ -37,11 +37,11 @@ describe('the way from the balancer to a node', () => {
   const itsShare = http({ balancer: node });
   const claimedWith = (edits: readonly Edit[]) => claimed(balancerUpstreams, diagnosedRerun({ checks, edits }).view);
 
-  it('is named where the whole share of a healthy node dies in the balancer', () => {
+  it('is blamed if every request through the balancer to a healthy node fails', () => {
     expect(claimedWith([badGateway(itsShare)])).toEqual(['balancer-cannot-reach-node']);
   });
 
-  it('is not named where a part of its share fails', () => {
+  it('is not blamed if only some of those requests fail', () => {
     let nth = 0;
     expect(claimedWith([badGateway(both(itsShare, () => nth++ % 2 === 0))])).toEqual([]);
   });
@@ -61,12 +61,12 @@ describe('the way from the balancer to a node', () => {
     ],
     ['the node does not answer directly', [badGateway(itsShare), instead(http({ node, path: '/health' }), unanswered('refused'))]],
     ['the node drops a direct question', [badGateway(itsShare), instead(http({ node, path: '/api/models' }), unanswered('reset'))]],
-  ])('is not named where %s', (_, edits) => {
+  ])('is not blamed if %s', (_, edits) => {
     expect(claimedWith(edits)).toEqual([]);
   });
 });
 
-describe('the way from a node to the database', () => {
+describe('the link from a node to the database', () => {
   const rule = definitions('node-cannot-reach-database', 'no-node-reaches-database');
   const checks = checksNamed('node-health', 'identities', 'shared-database');
   const serverError = answered(500, 'Internal Server Error', { headers: { 'content-type': 'text/plain' } });
@@ -79,11 +79,11 @@ describe('the way from a node to the database', () => {
   const claimedWith = (...edits: readonly Edit[]) =>
     claimed(rule, diagnosedRerun({ checks, edits: [instead(here(lookUp), serverError), ...edits] }).view);
 
-  it('is named where every token that must be looked up ends in an error on one node', () => {
+  it('is blamed if every token that must be looked up ends in an error on one node', () => {
     expect(claimedWith()).toEqual(['node-cannot-reach-database']);
   });
 
-  it('is named where the first look-ups end later than we wait, and later ones in an error', () => {
+  it('is blamed if the first look-ups time out, and later ones end in an error', () => {
     const { view } = diagnosed(stored('node-cut-from-mysql@aisbf-3'));
     expect(view.cells.some(({ cell, verdict }) => cell.check === 'identities' && verdict.code === 'no-answer')).toBe(true);
     expect(claimed(rule, view)).toEqual(['node-cannot-reach-database']);
@@ -96,12 +96,12 @@ describe('the way from a node to the database', () => {
     ['the same happens on every node', instead(user, serverError)],
     ['the database does not answer us either', instead(sql(), unanswered('store-refused'))],
     ['its users are refused', instead(here(user), answered(403, { error: 'Invalid authentication token' }))],
-  ])('is not named where %s', (_, edit) => {
+  ])('is not blamed if %s', (_, edit) => {
     expect(claimedWith(edit)).toEqual([]);
   });
 });
 
-describe('the way from a node to what its chats need', () => {
+describe('the link from a node to what its chats need', () => {
   const checks = checksNamed('node-health', 'node-models', 'route-matrix');
   const chats = http({ node, chat: true });
   const over =
@@ -112,7 +112,7 @@ describe('the way from a node to what its chats need', () => {
   const claimedWith = (...edits: readonly Edit[]) =>
     claimed(definitions('node-requests-hang'), diagnosedRerun({ checks, edits: [...hanging, ...edits] }).view);
 
-  it('is named where the node takes every chat and answers none', () => {
+  it('is blamed if the node accepts every chat and responds to none', () => {
     expect(claimedWith()).toEqual(['node-requests-hang']);
   });
 
@@ -129,7 +129,7 @@ describe('the way from a node to what its chats need', () => {
     ['every node leaves chats waiting', instead(http({ chat: true }), timedOut)],
     ['health is not answered either', instead(http({ node }), timedOut)],
     ['one provider alone is waited for', asStored(both(chats, (request, seen) => !over('alpha')(request, seen)))],
-  ])('is not named where %s', (_, edit) => {
+  ])('is not blamed if %s', (_, edit) => {
     expect(claimedWith(edit)).toEqual([]);
   });
 });

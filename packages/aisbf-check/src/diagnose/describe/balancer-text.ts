@@ -3,7 +3,7 @@ import { count, map, numberIn } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import { evenWaitMs } from '../facts/balancer-errors.js';
 
-const percent = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `${(chance * 100).toFixed(2)} %`);
+const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `at most ${(chance * 100).toFixed(2)} %`);
 
 /** States how the failed reads through the balancer compare with those of the nodes, and in which order they came. */
 export function comparisonOf(reads: JudgedCase): readonly string[] {
@@ -19,12 +19,12 @@ export function comparisonOf(reads: JudgedCase): readonly string[] {
     );
   if (numberIn(period, 'every') > 0)
     lines.push(
-      `every ${numberIn(period, 'every')}. request failed, from number ${numberIn(period, 'first')} on, of ${numberIn(period, 'of')} in sequence: chance explains that in at most ${percent(numberIn(period, 'chance'))} of runs`,
+      `of ${numberIn(period, 'of')} requests in sequence, 1 in every ${numberIn(period, 'every')} failed, starting with number ${numberIn(period, 'first')}: chance explains that in ${upperBound(numberIn(period, 'chance'))} of runs`,
     );
   return lines;
 }
 
-/** States the even wait before the errors of a balancer that has no node. Empty if there is none. */
+/** States the constant delay before the errors of a balancer that has no upstream. The list is empty if there is no such delay. */
 export function evenWaitFacts(errors: readonly Responded[]): readonly string[] {
   const waitMs = evenWaitMs(errors);
   return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];

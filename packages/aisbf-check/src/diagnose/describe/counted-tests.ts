@@ -13,7 +13,7 @@ const USER_CHECKS: readonly CheckId[] = ['shared-database', 'revocation', 'dashb
 const checkNames = ([first = '', ...others]: readonly string[]): string =>
   others.length === 0 ? first : `${first} and ${others.length === 1 ? others[0] : plural(others.length, 'other check')}`;
 
-/** What the counted tests of a finding have in common. A suspect may pass many others, and the grid shows those too. */
+/** Describes the tests that a finding counts, for its first line of evidence. The suspect may pass many other tests, so the words must be specific. */
 export function countedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
   const checks = [...groupedBy(cases, ({ cell }) => cell.check)].sort((a, b) => b[1].length - a[1].length).map(([check]) => check);
   const possible = checks.flatMap((check) => casesOf(view, check)).filter((testCase) => judged(testCase) && takesPart(testCase, culprits));

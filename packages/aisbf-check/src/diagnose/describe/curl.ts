@@ -6,36 +6,36 @@ import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.j
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellSecret } from '../../model/shell-quote.js';
 
-const byVariable = (token: Secret | undefined): string | undefined =>
+const bearerHeader = (token: Secret | undefined): string | undefined =>
   token === undefined ? undefined : `"Authorization: Bearer ${shellSecret(token.name)}"`;
 
-/** The Authorization header as a shell word. A token never appears, only the variable or file that it comes from. */
+/** Returns the Authorization header as a shell word. It names the variable or file that holds the token, and never the token itself. */
 function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
   switch (bearer.kind) {
     case 'none':
       return undefined;
     case 'identity':
-      return byVariable(cluster.identities.find(({ id }) => id === bearer.id)?.token);
+      return bearerHeader(cluster.identities.find(({ id }) => id === bearer.id)?.token);
     case 'neighbour':
-      return byVariable(cluster.neighbours.find(({ name }) => name === bearer.name)?.probe?.identity.token);
+      return bearerHeader(cluster.neighbours.find(({ name }) => name === bearer.name)?.probe?.identity.token);
     case 'rate-limit':
-      return byVariable(cluster.rateLimit?.identity.token);
+      return bearerHeader(cluster.rateLimit?.identity.token);
     case 'wrong':
       return shellQuote('Authorization: Bearer a-token-nobody-knows');
     case 'ephemeral':
-      // The token lived in a row for a moment only: whoever repeats this must put in a row of their own.
+      // The run has already deleted this token's row, so the user must insert a new one to repeat the request.
       return '"Authorization: Bearer $TEMPORARY_TOKEN"';
   }
 }
 
-/** A form's field as a shell word; a password by the variable or file that it comes from. */
+/** Returns a form field as a shell word. A password is replaced with the variable or file that holds it. */
 function formField(name: string, value: FormValue, { dashboards = [] }: Cluster): string {
   if (typeof value === 'string') return shellQuote(`${name}=${value}`);
   const password = dashboards.find(({ id }) => id === value.passwordOf)?.password;
   return password === undefined ? shellQuote(`${name}=`) : `"${name}=${shellSecret(password.name)}"`;
 }
 
-/** Options for TLS, and the URL to ask: a server name of its own needs curl to connect elsewhere than the URL says. */
+/** Returns the TLS options and the URL. With a custom server name, the URL has that name and `--connect-to` has the real host. */
 function transport(place: Place, path: string): { readonly url: string; readonly words: readonly string[] } {
   const words: string[] = [];
   const { tls } = place;
@@ -49,7 +49,7 @@ function transport(place: Place, path: string): { readonly url: string; readonly
   return { url: `${real.protocol}//${tls.serverName}:${port}${real.pathname.replace(/\/$/, '')}${path}`, words };
 }
 
-/** The address of a path, and the options that reach it as the probes did: TLS, proxy and Host header. */
+/** Returns the URL of a path, and the curl options that reach it as the probes did: TLS, proxy and Host header. */
 export function curlTarget(place: Place, path: string, cluster: Cluster): { readonly url: string; readonly words: readonly string[] } {
   const { url, words } = transport(place, path);
   const host = place.host === undefined ? [] : ['-H', shellQuote(`Host: ${place.host}`)];
@@ -71,13 +71,13 @@ function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly strin
 
 interface CurlOptions {
   readonly statusOnly?: boolean;
-  /** With our User-Agent, which a firewall may go by. */
+  /** Sends the User-Agent of this tool, because a firewall may filter on it. */
   readonly asThisTool?: boolean;
 }
 
 /**
- * The curl command that repeats a request on the exact node (or balancer) it was asked of, safe to paste into a POSIX shell, tokens by
- * variable name. Undefined where the record's cluster no longer has the destination.
+ * Returns a curl command that repeats a request against the same node or balancer. It is safe to paste into a POSIX shell, and refers to
+ * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
  */
 export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
   const place = placeOf(request.to, cluster);
@@ -98,7 +98,7 @@ export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asT
   else if (request.method !== 'GET') words.push('-X', request.method);
   const auth = authorization(request.bearer, cluster);
   if (auth !== undefined) words.push('-H', auth);
-  // Whoever repeats a session logs in first: by the request before this one, into the same file.
+  // A request in a session needs the cookies that the command for the preceding login saves in the same file.
   if (request.jar !== undefined) words.push('-b', 'cookies.txt', '-c', 'cookies.txt');
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
   for (const [name, value] of Object.entries(request.headers ?? {})) words.push('-H', shellQuote(`${name}: ${value}`));
@@ -107,6 +107,6 @@ export function curlOf(request: HttpRequest, cluster: Cluster, { statusOnly, asT
   const json = shellQuote(JSON.stringify(request.body));
   if (request.headers?.['content-type'] === undefined) words.push('-H', shellQuote('Content-Type: application/json'));
   if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(url)].join(' ');
-  // Filled up with spaces, as it was sent.
+  // printf pads the body with spaces to the size that the probe sent.
   return [`printf '%-${request.bodyBytes}s' ${json} |`, ...words, '-H Expect: --data-binary @-', shellQuote(url)].join(' ');
 }

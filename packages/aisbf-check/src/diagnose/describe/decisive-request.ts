@@ -31,7 +31,7 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
   return to.kind === 'node' && (!namesNode || isSuspect(failure, to.id));
 }
 
-/** A comment holds no text of a server, because an interactive zsh would expand it. */
+/** Returns the hint for the command's shell comment. It quotes no text from a server, because an interactive zsh would expand that. */
 function whatToLookAt(failure: Failure): string {
   const { view, testCase, suspects } = failure;
   const what = cameLate(testCase) ? 'time' : 'response';

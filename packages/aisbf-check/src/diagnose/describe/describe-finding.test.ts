@@ -48,7 +48,7 @@ describe('a finding is stated in the wording of its definition', () => {
     expect(redis).toEqual({ ...usual, layer: 'cache' });
   });
 
-  it('a name in braces is a name', () => {
+  it('a suspect whose name has braces is not treated as a placeholder', () => {
     expect(describeFinding({ id: 'route-missing', values: { model: '{suspect}$&' } }, [{ factor: 'route', level: 'r' }]).title).toBe(
       'No node has the route r ({suspect}$&)',
     );

@@ -18,7 +18,7 @@ function formFor(text: Text, suspects: readonly Suspect[]): string {
 
 const fill = (text: string, values: Values): string => text.replace(PLACEHOLDER, (gap, name: string) => String(values[name] ?? gap));
 
-/** States a finding in the wording of its definition. A title names two suspects at most, and a first check names all. */
+/** Fills in the texts of a finding from its definition and variants. The title names at most 2 suspects, and `firstCheck` names all. */
 export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
   const { id, values } = named;
   const definition = definitionOf(id);

@@ -1,26 +1,26 @@
 import type { LikelyCause } from '../../model/finding.js';
 import type { QuotedErrorClass } from '../facts/error-classes.js';
 
-/** The components that an error is about, as a sentence names them. */
+/** The names of the components that take part in an error, for use in a sentence. */
 export interface Parties {
-  /** Who tried to connect or to log in. */
+  /** The component that tried to connect or to log in. */
   readonly caller: string;
   /** The failed call tried to reach this target. */
   readonly target: string;
-  /** Whose words these are. */
+  /** The component that produced the error message. */
   readonly speaker: string;
 }
 
 interface Advice {
   /** Completes the words "fail with". */
   readonly name: string;
-  /** True if a node that says this has failed by itself, or on its way to a provider that may be healthy. */
+  /** True if the error points to the node itself, or to its link to a provider that may be healthy. */
   readonly isInfrastructure?: true;
   readonly firstCheck: (parties: Parties) => string;
   readonly likely?: (parties: Parties) => readonly LikelyCause[];
 }
 
-/** Each class of quoted errors has its own advice. */
+/** The first troubleshooting step for each class of error message that a finding may quote. */
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   proxy: {
     name: 'a proxy error',

@@ -9,15 +9,15 @@ import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(failed).length, of: cases.length });
 
-/** Judged test cases by some fields of their names; findings of one kind compare by the same. */
+/** Groups the evaluated test cases by some fields of their names. The groups are cached, because many findings use the same fields. */
 const judgedBy = oncePer((view: RunView) => {
   const cases = view.cells.filter(judged);
-  const made = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
+  const cache = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
   return (fields: readonly NameField[]): ReadonlyMap<string, readonly JudgedCase[]> => {
-    const known = made.get(fields.join());
+    const known = cache.get(fields.join());
     if (known !== undefined) return known;
     const groups = groupedBy(cases, ({ cell }) => nameBy(fields, cell));
-    made.set(fields.join(), groups);
+    cache.set(fields.join(), groups);
     return groups;
   };
 });
@@ -36,17 +36,17 @@ function areEqualButForSuspects(
 }
 
 /**
- * Counts over test cases that can be compared: the explained failures, and every judged test case that differs from one of them in the suspects'
- * own factors only; of a claim that compares with `same-checks`, every judged test case of their checks. Inside are those that all suspects
- * take part in.
+ * Returns the evidence of a claim: its facts, and the failure counts with the suspects (`inside`) and without them (`outside`).
+ * It counts the explained failures, and each evaluated test case that differs from one of them only in the suspected component.
+ * For a claim that compares with `same-checks`, it counts all evaluated test cases of the same checks.
  */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
   const { culprits, facts } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsWithout(culprits);
-  const red = casesNamed(view, explains).filter(failed);
-  const own = red.filter((testCase) => takesPart(testCase, culprits));
-  // What fails elsewhere as a consequence, e.g. a node that reads what a sick one wrote, is no evidence.
-  const names = new Set((own.length > 0 ? own : red).map(({ cell }) => nameBy(fields, cell)));
+  const failures = casesNamed(view, explains).filter(failed);
+  const failuresOfSuspects = failures.filter((testCase) => takesPart(testCase, culprits));
+  // Failures elsewhere are only effects, for example on a node that reads what a faulty node wrote, so they are no evidence.
+  const names = new Set((failuresOfSuspects.length > 0 ? failuresOfSuspects : failures).map(({ cell }) => nameBy(fields, cell)));
   const comparable = judgedBy(view)(fields);
   const population = [...names].flatMap((name) => comparable.get(name) ?? []).filter((testCase) => canTell(testCase, culprits));
   const counted = population.filter((testCase) => takesPart(testCase, culprits));

@@ -6,11 +6,11 @@ import { destinationName } from '../../model/key.js';
 import { oncePer } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** What a request got where it failed, and what the same request got on a healthy node. */
+/** The result of a failed request, and that of the same request on a healthy node (`control`). It tells users what to expect when they repeat it. */
 export interface Expectation {
   /** A status, or `no response`. */
   readonly result: string;
-  /** So many of the equal requests to this address got that result. */
+  /** The same request was sent to this address `of` times, and got that result this many times. */
   readonly times: number;
   readonly of: number;
   readonly control: { readonly node: string; readonly status: number } | undefined;
@@ -18,7 +18,7 @@ export interface Expectation {
 
 const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
-/** Equal for the same request to another address. Each chat has a prompt of its own. */
+/** Returns a key that is equal for the same request to any address. It ignores the prompt, because each chat has a different one. */
 const shapeOf = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
@@ -34,11 +34,11 @@ const passedKeys = oncePer((view: RunView) => new Set(view.cells.filter(passed).
 
 export const resultOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
 
-/** A success, or a rejection that a test expected. */
+/** True for a success, and for a rejection that a test expected. */
 export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =>
   http !== undefined && (http.status < 300 || (http.status < 500 && passedKeys(view).has(request.key)));
 
-/** Compares an exchange with the equal ones of the run. */
+/** Compares the result of a request with the results of the same request, at the same address and on other nodes. */
 export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   const byAddress = byShapeAndAddress(view).get(shapeOf(exchange.request));
   const here = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
@@ -55,15 +55,15 @@ export function expectationOf(view: RunView, exchange: Exchange): Expectation {
 }
 
 /**
- * `; # 403 here, 200 on aisbf-1`. An interactive zsh knows no comments by default (INTERACTIVE_COMMENTS): without the semicolon curl would take
- * these words for hosts, and send them the token.
+ * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. An interactive zsh does not recognize comments by default
+ * (INTERACTIVE_COMMENTS), so without the semicolon curl would treat these words as hosts and send them the token.
  */
 export function commentOf({ result, times, of, control }: Expectation): string {
   const share = times === of ? '' : ` in ${times} of ${of}`;
   return `; # ${result} here${share}${control === undefined ? '' : `, ${control.status} on ${control.node.replace(/[^\w.-]/g, '_')}`}`;
 }
 
-/** The comment for a command that repeats such requests; empty where none of them failed visibly. */
+/** Returns the shell comment for a command that repeats the selected requests. It is empty if no status shows a failure. */
 export function commentOn(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
   const failure = sentIn(view).find((one) => isRepeated(one.request) && !isHealthy(view, one));
   return failure === undefined ? '' : commentOf(expectationOf(view, failure));

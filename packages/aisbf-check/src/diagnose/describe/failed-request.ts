@@ -13,11 +13,11 @@ import { commentOf, type Expectation, expectationOf, isHealthy, resultOf, sentIn
 
 type Candidate = Expectation & { readonly exchange: Exchange };
 
-/** A loop is long enough to expect so many failures: it then shows none in 2 % of tries. */
+/** A loop repeats the request until this many failures are expected. It then shows no failure in only 2% of tries. */
 const EXPECTED_FAILURES = 4;
 const MAX_REPEATS = 100;
 
-/** It changes nothing, and needs no session, temporary token, client address or burst of other requests. */
+/** True if the request changes nothing, and needs no session, temporary token, client address or burst of other requests. */
 const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, http }: Exchange): boolean =>
   effect !== 'mutates' &&
   bearer.kind !== 'ephemeral' &&
@@ -26,7 +26,7 @@ const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, htt
   chat?.atOnce !== true &&
   http?.status !== 429;
 
-/** Addresses under suspicion; none where the suspect is behind all of them, such as a provider. */
+/** Returns the suspected nodes or the balancer. The list is empty if the suspect is behind all of them, such as a provider. */
 function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
   if (suspects.some(({ factor, level }) => factor === 'entry' && level === 'balancer')) return ['balancer'];
   return suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
@@ -34,7 +34,7 @@ function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
 
 const familyOf = ({ to, method, chat, bearer }: HttpRequest): string => `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
 
-/** Where failures may come and go, one failed request promises no second failure. */
+/** True if repeating the request is likely to fail again. A single failure does not show that if the fault may be intermittent. */
 function failsAgain(view: RunView, { exchange: { request }, result, times, of }: Candidate, { comparedWith }: Claim): boolean {
   // A loop of chats would cost money, and may put a provider into cooldown.
   if (times < of) return times > 1 && request.effect === 'read' && request.bodyBytes === undefined;
@@ -45,10 +45,10 @@ function failsAgain(view: RunView, { exchange: { request }, result, times, of }:
 
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
-  const own = casesNamed(view, explains).filter((testCase) => failed(testCase) && takesPart(testCase, culprits));
-  // Where a caller got in who must not, that success is the failure to show.
-  const intrusions = own.filter((testCase) => failedWith(testCase, 'let-in'));
-  const cases = intrusions.length > 0 ? intrusions : own;
+  const failures = casesNamed(view, explains).filter((testCase) => failed(testCase) && takesPart(testCase, culprits));
+  // If a node accepted a request that it should have rejected, that success is the failure to show.
+  const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
+  const cases = intrusions.length > 0 ? intrusions : failures;
   const decisive = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
   const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
   const isAtSuspect = ({ request: { to } }: Exchange) =>
@@ -57,7 +57,7 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     const { request, http } = exchange;
     if (intrusions.length > 0) return decisive.has(request.key) && http?.status === 200;
     if (control !== undefined) return decisive.has(request.key) || !isHealthy(view, exchange);
-    // Many reads are meant to be rejected: without a control, only these are known to be failures.
+    // Many reads are meant to be rejected. Without a healthy node to compare with, only these statuses are certain to be failures.
     const minStatus = request.chat === undefined && request.bodyBytes === undefined ? 500 : 300;
     return decisive.has(request.key) && (http === undefined || http.status >= minStatus);
   };
@@ -67,18 +67,18 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     .filter(isVisible);
 }
 
-/** The prompt of a chat may be in the response cache by now, and differs from shard to shard. */
-function withOwnPrompt({ record }: RunView, request: HttpRequest): HttpRequest {
+/** Replaces the nonce in a chat's prompt. The original may be in the response cache by now, and differs between shards. */
+function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
   if (request.chat === undefined || request.body === undefined) return request;
   const nonce = digest([record.started.seed, request.to], 20);
   return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(/(?<=aisbf-check )[0-9a-f]{20}/, nonce)) };
 }
 
-/** Returns the command that sends this chat again, with its own words. */
+/** Returns the command that sends this chat again, with a new nonce in its prompt. */
 export const repeatChat = (view: RunView, request: HttpRequest): string | undefined =>
-  curlOf(withOwnPrompt(view, request), view.ctx.cluster);
+  curlOf(withNewNonce(view, request), view.ctx.cluster);
 
-/** A read whose status is fine, and whose body was malformed each time it was repeated. */
+/** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   const testCase = casesNamed(view, explains).find((one) => failedWith(one, 'garbage') && one.attempts?.failed === one.attempts?.of);
   const exchange = testCase && decisiveExchange(view, testCase);
@@ -88,8 +88,8 @@ function malformedRead(view: RunView, { explains }: Claim): string | undefined {
 }
 
 /**
- * The request that failed as a command, with what to expect of it. Undefined where no single request shows the failure by its status, as with a
- * copy of the database or a slow provider. Of a store, its own words say more than a node's error.
+ * Returns a shell command that repeats a failed request of the claim, with the expected result as a comment. Returns undefined if no single
+ * status shows the failure, as with a copy of the database or a slow provider. It also does so for a store, whose own error says more.
  */
 export function failedRequest(view: RunView, claim: Claim): string | undefined {
   if (view.vantages !== undefined || claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting'))
@@ -105,7 +105,7 @@ export function failedRequest(view: RunView, claim: Claim): string | undefined {
   ]).find((one) => failsAgain(view, one, claim));
   if (best === undefined) return malformedRead(view, claim);
   const { exchange, times, of } = best;
-  const command = curlOf(withOwnPrompt(view, exchange.request), view.ctx.cluster, {
+  const command = curlOf(withNewNonce(view, exchange.request), view.ctx.cluster, {
     statusOnly: times < of,
     asThisTool: exchange.reading.isFromGateway,
   });

@@ -1,5 +1,7 @@
 import type { FindingId, KnownDefinition } from '../findings/catalogue.js';
 
+// These types read the placeholders from the texts of each finding, so that the compiler demands a value for each of them.
+
 type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
 
 type PlaceholdersIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | PlaceholdersIn<Rest> : never;
@@ -20,7 +22,7 @@ type VariantsOf<Definition> = Definition extends { readonly variants: infer Vari
 
 type Named<Definition extends KnownDefinition, Variants = VariantsOf<Definition>> = {
   readonly id: Definition['id'];
-  /** A second variant, which is applied after the first. It stands for what the failing component said. */
+  /** A second variant, which is applied after the first. Rules choose it by the error that the failing component returned. */
   readonly refinement?: keyof Variants | undefined;
 } & (
   | ({ readonly variant?: undefined } & ValuesFor<TextsOf<Definition, unknown>>)

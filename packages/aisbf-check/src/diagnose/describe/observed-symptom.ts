@@ -6,7 +6,7 @@ import type { Suspect, Symptom } from '../../model/finding.js';
 import { takesPart } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 
-/** Whether every request of a client passes a suspect: the balancer alone, or all nodes together. */
+/** True if every request of a client goes through a suspect: the balancer alone, or all nodes together. */
 function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean {
   const nodes = suspects.flatMap(({ factor, level }) => (factor === 'node' ? level : []));
   if (nodes.length === 0) return suspects.some(({ factor }) => factor === 'entry');
@@ -27,7 +27,7 @@ function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: r
   return tests.some((testCase) => takesPart(testCase, suspects) && (passed(testCase) || failedInPart(view, testCase)));
 }
 
-/** Returns the symptom of a finding. "Every other request fails" needs requests that fail, and others that succeed. */
+/** Returns the symptom of a finding, or null if the run contradicts it. "Every other request fails" needs both failures and successes. */
 export function observedSymptom(view: RunView, { finding: { symptom, culprits }, explains }: Claim): Symptom | null {
   const failures = casesNamed(view, explains).filter(failed);
   if (symptom !== 'every-other-request-fails' || failures.length === 0) return symptom;

@@ -11,7 +11,7 @@ import type { Claim } from '../rule.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
 import { inTheirWords } from './in-their-words.js';
 
-/** The direct chats that precede a route are no test cases. They stand in where every test case over a provider was skipped. */
+/** Returns the error responses behind a claim. If all test cases over a provider were skipped, it uses the direct chats that preceded them. */
 function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly Responded[] {
   const ofCases = errorResponsesOf(view, casesNamed(view, restsOn ?? explains).filter(failed));
   if (ofCases.length > 0) return ofCases;
@@ -60,7 +60,10 @@ function withQuotationFirst(facts: readonly string[], all: readonly Responded[])
   return [...(quoting.length > 0 ? quoting : [`responses: ${inTheirWords(all)}`]), ...others];
 }
 
-/** Lets the class of the errors choose the first check of a finding that proves no cause itself, and quotes one of them. */
+/**
+ * Quotes an error response in a finding that proves no cause by itself. The most common class of the errors, such as DNS or TLS, then
+ * chooses the finding's first troubleshooting step (`firstCheck`).
+ */
 export function withQuotedError(view: RunView, claim: Claim): Claim {
   if (definitionOf(claim.finding.id).followsQuotedError !== true) return claim;
   const all = errorsOf(view, claim);

@@ -3,10 +3,10 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Claim } from '../rule.js';
 import type { Selection } from './follow-up.js';
 
-/** What failures are most often held against: does the node respond, is the identity accepted, do chats complete. */
-const CONTROLS = ['node-health', 'identities', 'route-matrix'];
+/** Most failures are compared with these checks, which show that nodes respond, identities are accepted and chats complete. */
+const CONTROL_CHECKS = ['node-health', 'identities', 'route-matrix'];
 
-/** What a run of that selection would judge. */
+/** Returns the run with only the test cases that the selection includes. */
 export function narrowedTo<V extends RunView>(view: V, selection: Selection): V {
   const { checks, identity } = selection;
   const cells = view.cells.filter(
@@ -23,33 +23,33 @@ const suspectsOf = ({ finding }: Claim): string =>
     .toSorted()
     .join();
 
-/** Checks with its failures, the one with most first. */
+/** Returns the checks of these test cases, sorted by their number of failures, highest first. */
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
-  const own = cases.some(failed) ? cases.filter(failed) : cases;
-  const count = (check: string): number => own.filter(({ cell }) => cell.check === check).length;
-  return unique(own.map(({ cell }) => cell.check)).toSorted((a, b) => count(b) - count(a));
+  const relevant = cases.some(failed) ? cases.filter(failed) : cases;
+  const count = (check: string): number => relevant.filter(({ cell }) => cell.check === check).length;
+  return unique(relevant.map(({ cell }) => cell.check)).toSorted((a, b) => count(b) - count(a));
 }
 
 /**
- * The least to diagnose again so that the same finding comes out: one check, those with its failures, with a control beside them, or everything. Many findings stand on a
- * comparison, with other nodes or other checks, that a narrower run does not make.
+ * Returns the narrowest selection that reproduces a finding. It tries each single check, then all checks with failures, then those with a
+ * control check, and finally the whole run. Many findings rest on a comparison with other nodes or checks that a narrow run does not make.
  *
- * @param claimsIn what a diagnosis claims of a run with that selection
+ * @param claimsIn diagnoses the run again with only the selected test cases
  */
 export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: Selection) => readonly Claim[]): Selection {
   const checks = checksOf(casesNamed(view, claim.explains));
   const [suspect, another] = claim.finding.culprits;
   const identity = suspect?.factor === 'identity' && another === undefined ? suspect.level : undefined;
   const single = checks.map((check): Selection => ({ checks: [check] }));
-  const [most = ''] = checks;
-  const controlled = [...CONTROLS.map((control) => [most, control]), [...checks, ...CONTROLS]];
+  const [mainCheck = ''] = checks;
+  const controlled = [...CONTROL_CHECKS.map((control) => [mainCheck, control]), [...checks, ...CONTROL_CHECKS]];
   const candidates = [
     ...(identity === undefined ? [] : single.map((one) => ({ ...one, identity }))),
     ...single,
     { checks },
-    ...controlled.map((own) => ({ checks: unique(own) })),
+    ...controlled.map((ids) => ({ checks: unique(ids) })),
   ];
-  const shows = (selection: Selection): boolean =>
+  const reproducesFinding = (selection: Selection): boolean =>
     claimsIn(selection).some((one) => one.finding.id === claim.finding.id && suspectsOf(one) === suspectsOf(claim));
-  return candidates.find(shows) ?? {};
+  return candidates.find(reproducesFinding) ?? {};
 }

@@ -6,7 +6,7 @@ import { listed, nodeNames } from './fact-text.js';
 /** The distinct error messages of a store. */
 export const storeMessages = (cases: readonly JudgedCase[]): string | undefined => listed(cases, 'message', '; ');
 
-/** The same, with the class of the error in the place of a missing message. */
+/** The distinct error messages of a store. The class of an error replaces a missing message. */
 export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
   listed(cases, (testCase) => text(testCase, 'message') ?? text(testCase, 'class'), '; ');
 

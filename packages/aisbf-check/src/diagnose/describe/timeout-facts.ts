@@ -7,7 +7,7 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import type { Claim } from '../rule.js';
 
-/** A probe that ended sooner than this share of its limit had a shortened wait. */
+/** If a probe timed out before this share of its limit, the run had shortened the limit after an earlier time-out. */
 const MIN_SHARE_OF_LIMIT = 0.9;
 
 /** Returns the limit that ended a probe, or undefined if it did not time out. */

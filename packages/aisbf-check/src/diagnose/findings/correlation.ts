@@ -1,5 +1,8 @@
 import type { FindingDefinition } from './definition.js';
 
+// Defines the findings for failures that no rule explains, and that only correlate with a component or follow a pattern.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 const TIED_PAIR = {
   title: 'Requests fail {pair}',
   firstCheck: 'Send the same request with {kept} and another {factor}: if it works, {changed} is the problem; if not, {kept} is.',

@@ -14,7 +14,7 @@ export const formsOf = (text: Text): readonly string[] => (typeof text === 'stri
 
 export const PLACEHOLDER = /\{(\w+)\}/g;
 
-/** A cause that gives the observation of a title, and the command or log line that tells it from the others. */
+/** A possible cause of what the title reports, and the command or log line that distinguishes it from the other causes. */
 export interface PossibleCause {
   readonly cause: string;
   readonly check: string;

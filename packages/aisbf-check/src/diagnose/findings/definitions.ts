@@ -1,4 +1,4 @@
-// The catalogue holds all that these files export, so they export nothing but definitions.
+// Every export of these files becomes an entry in the catalogue of findings, so they must export only definitions.
 export * from './auth/enforcement.js';
 export * from './auth/sessions.js';
 export * from './auth/tokens.js';

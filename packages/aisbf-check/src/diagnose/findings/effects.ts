@@ -13,14 +13,14 @@ import {
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
-/** Test cases in which the fault of a node shows elsewhere. Definitions list them under `explains`. */
+/** These functions select the test cases that are only effects of a node's fault. A finding lists them under `explains`, so that they get no finding of their own. */
 
 type Predicate = (testCase: JudgedCase) => boolean;
 
 /** The test cases of the suspects that could not be evaluated because something else failed. */
 export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlocked);
 
-/** All that did not pass on the nodes, and the comparisons that lacked these nodes. */
+/** The test cases that did not pass on the nodes, and the comparisons that lacked these nodes. */
 export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] => nodes.flatMap((node) => failingOn(view, node));
 
 /** The chats through the balancer that the nodes may have served, and that were blocked or failed in the given way. */
@@ -58,7 +58,7 @@ export const heldStreams = ({ failures, cases }: Match): readonly JudgedCase[] =
     failures.some((failure) => failure.cell.route === undefined && isStreamWithin(testCase, count(failure, 'ms'))),
   );
 
-/** What follows if a node loses a part of its requests, whatever the reason. */
+/** Returns the test cases that are affected when a node loses some of its requests, whatever the reason. */
 export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
   const lostKeys = new Set(match.failures.flatMap(({ verdict }) => verdict.evidence));
   return [

@@ -1,5 +1,8 @@
 import type { FindingDefinition } from './definition.js';
 
+// Defines the findings for the comparison of two environments, such as staging and production.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const configurationDiffers = {
   id: 'configuration-differs',
   title: '{candidate} differs from {reference} in {settings}',

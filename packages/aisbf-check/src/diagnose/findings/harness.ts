@@ -1,5 +1,8 @@
 import type { FindingDefinition } from './definition.js';
 
+// Defines the findings for the test run itself: its coverage, shards, flaky tests and waivers.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const coverageTooSmall = {
   id: 'coverage-too-small',
   title: "No user identity is declared, so no node's database was probed",

@@ -6,7 +6,7 @@ import { listed } from '../describe/fact-text.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import type { Match } from './definition.js';
 
-/** Questions about a match that several definitions share. */
+/** Queries that several finding definitions share. A match holds the failures that a definition has selected, and their components. */
 
 export const someFailureIs =
   (code: ResultCode) =>

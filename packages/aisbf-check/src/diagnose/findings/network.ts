@@ -13,6 +13,9 @@ import { balancedReads, blockedCases, failuresOfNodes } from './effects.js';
 import { someFailureHas } from './match-queries.js';
 import { runDoctor } from './next-commands.js';
 
+// Defines the findings for failures that affect all nodes at once, or the network between this machine and the cluster.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 function placeOf({ cell }: JudgedCase): string {
   if (cell.node !== undefined) return cell.node;
   return cell.entry === 'balancer' || cell.check === 'balancer-parity' ? 'the balancer' : 'a neighbour';
@@ -74,12 +77,12 @@ export const proxyFails = {
     credentials: {
       when: someFailureHas('trouble', 'credentials'),
       title: 'The proxy {proxy} does not accept our credentials',
-      firstCheck: 'Compare user and password in the declared address of {proxy} with its account; what is not declared is not sent.',
+      firstCheck: 'Compare user and password in the declared address of {proxy} with its account; only declared credentials are sent.',
     },
     denied: {
       when: someFailureHas('trouble', 'denied'),
       title: 'The proxy {proxy} denies access to {places}',
-      firstCheck: 'Have the proxy allow host and port of {places}, or name the hosts in noProxy where there is a direct way.',
+      firstCheck: 'Have the proxy allow host and port of {places}, or name the hosts in noProxy if they are reachable directly.',
     },
     'target-unreachable': {
       when: someFailureHas('trouble', 'target-unreachable'),

@@ -3,7 +3,7 @@ import { doctorAgain, probeChat, probeHealth, redisCli } from '../describe/follo
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import type { Match } from './definition.js';
 
-/** Commands that several definitions name under `next`. */
+/** Shell commands that several finding definitions suggest as the next step (`next`). */
 
 export const runDoctor = ({ view }: Match): string => doctorAgain(view);
 

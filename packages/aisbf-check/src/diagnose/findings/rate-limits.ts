@@ -12,6 +12,9 @@ import type { FindingDefinition, Match } from './definition.js';
 import { balancedChats, balancedReads, blockedCases } from './effects.js';
 import { someFailureIs } from './match-queries.js';
 
+// Defines the findings for the rate limits that nodes and proxies apply to clients.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isLimitedByProxy = ({ failures }: Match): boolean =>
   failures.some(({ basis }) => basis?.author === 'proxy') && !failures.some(({ basis }) => basis?.author === 'node');
 

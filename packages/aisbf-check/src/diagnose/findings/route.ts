@@ -9,6 +9,9 @@ import { settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
+// Defines the findings for declared routes that are missing or empty, or that miss their expectations.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const modelNames = ({ view, failures }: Match): string | undefined =>
   listed(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
 

@@ -1,5 +1,8 @@
 import type { FindingDefinition } from './definition.js';
 
+// Defines the findings for failures of the user's own specs.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const specFails = {
   id: 'spec-fails',
   title: 'Spec "{name}" fails',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { type CatalogueEntry, catalogue } from './catalogue.js';
 import { formsOf } from './definition.js';
 
-/** What a usual cluster has in the place of a placeholder. */
+/** Typical values of the placeholders. */
 const USUAL: Readonly<Record<string, string>> = {
   bytes: '1400',
   checks: 'shared-cache',
@@ -47,7 +47,7 @@ const USUAL: Readonly<Record<string, string>> = {
 /** For any other placeholder, so that a new finding needs no line here. */
 const ANY_VALUE = 'ten signs.';
 
-/** Who is suspected, by the words of an id. */
+/** A typical suspect for each pattern of finding ids. */
 const SUSPECTS: readonly (readonly [RegExp, string])[] = [
   [/^store-|^database-read/, 'mysql.writeUrl'],
   [/^prefix/, 'staging'],

@@ -3,6 +3,9 @@ import { fact, fromFailures, listed, nodeNames } from '../describe/fact-text.js'
 import { showCertificate } from '../describe/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
+// Defines the findings for TLS certificates and protocol versions.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const REISSUE_CHECK =
   'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 

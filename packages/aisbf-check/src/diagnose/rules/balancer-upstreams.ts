@@ -19,13 +19,13 @@ import { againstBalancer } from './balancer-claim.js';
 
 const isServedBy = (testCase: JudgedCase, nodes: readonly string[]): boolean => nodes.includes(servedNode(testCase) ?? '');
 
-const unreached = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
+const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
 
-/** Only ways in which a gateway says that it got no answer. */
-const byTheGateway = (responses: JudgedCase): boolean =>
+/** True if every HTTP error is a 502, 503 or 504, which a gateway returns when it gets no response. */
+const hasOnlyGatewayErrors = (responses: JudgedCase): boolean =>
   Object.keys(map(responses, 'statuses')).every((status) => !/^\d+$/.test(status) || ['502', '503', '504'].includes(status));
 
-/** It answers whoever asks it directly, and all that the balancer sends there fails. */
+/** True if the node responds to direct probes, but every request that the balancer sends to it fails. */
 function isCutOff(view: RunView, node: string): boolean {
   const share = balancerShare(view, node);
   const direct = directCasesOn(view, node);
@@ -34,12 +34,12 @@ function isCutOff(view: RunView, node: string): boolean {
 }
 
 /**
- * The way between the balancer and a node: its address there, a network, a firewall. Of several nodes one finding: what their requests
- * came to is one test case.
+ * Blames the link between the balancer and a node: a wrong upstream address, the network or a firewall. Several nodes share one finding,
+ * because a single test case covers the requests to all of them.
  */
 function cannotReach(view: RunView): readonly Claim[] {
   const responses = responsesCase(view);
-  if (responses === undefined || !failedWith(responses, 'balancer-failed') || !byTheGateway(responses)) return [];
+  if (responses === undefined || !failedWith(responses, 'balancer-failed') || !hasOnlyGatewayErrors(responses)) return [];
   const nodes = nodesOf(view);
   const lost = nodes.filter((node) => isCutOff(view, node));
   if (lost.length === 0 || (lost.length === nodes.length && nodes.length > 1)) return [];
@@ -57,13 +57,14 @@ function cannotReach(view: RunView): readonly Claim[] {
       next: probeBalancer(view, 2 * nodes.length + 2),
       explains: [
         ...responsesFallTo(view, lost),
-        ...lost.flatMap((node) => throughBalancer(view, node, unreached)),
+        ...lost.flatMap((node) => throughBalancer(view, node, gotNoNodeResponse)),
         ...view.cells.filter(
-          (testCase) => testCase.cell.entry === 'balancer' && isServedBy(testCase, lost) && (unreached(testCase) || isBlocked(testCase)),
+          (testCase) => testCase.cell.entry === 'balancer' && isServedBy(testCase, lost) && (gotNoNodeResponse(testCase) || isBlocked(testCase)),
         ),
       ],
     }),
   ];
 }
 
+/** Proposes a finding for healthy nodes that the balancer cannot reach. */
 export const balancerUpstreams: Rule = { id: 'balancer-upstreams', propose: cannotReach };

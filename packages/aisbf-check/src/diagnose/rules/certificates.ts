@@ -24,26 +24,27 @@ import type { Claim, Rule } from '../rule.js';
 
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
-interface Kind {
-  /** Of the result, and of the finding. */
+/** One kind of certificate problem, and how it becomes a finding. */
+interface CertificateProblem {
+  /** The result code of the failed test cases. It is also the id of the finding. */
   readonly code: ResultCode;
-  /** Test cases with equal words have one cause. */
+  /** Test cases for which this returns the same key have the same cause. */
   readonly sameCause: (testCase: JudgedCase) => string;
-  /** @param where the names of the places: for a title, and all of them */
+  /** @param where the names of the affected targets: `place` is shortened for a title, and `places` lists all */
   readonly finding: (variant: Variant, where: { readonly place: string; readonly places: string }, testCase: JudgedCase) => NamedFinding;
 }
 
 const fingerprint = (testCase: JudgedCase): string => text(testCase, 'fingerprint') ?? testCase.id;
-const day = (testCase: JudgedCase): string => (text(testCase, 'validTo') ?? '').slice(0, 10);
+const expiryDate = (testCase: JudgedCase): string => (text(testCase, 'validTo') ?? '').slice(0, 10);
 
-const kinds: readonly Kind[] = [
+const kinds: readonly CertificateProblem[] = [
   {
     code: 'certificate-expired',
     sameCause: fingerprint,
     finding: (variant, where, testCase) => ({
       id: 'certificate-expired',
       variant,
-      values: { ...where, date: day(testCase), subject: text(testCase, 'subject') ?? '' },
+      values: { ...where, date: expiryDate(testCase), subject: text(testCase, 'subject') ?? '' },
     }),
   },
   {
@@ -56,7 +57,7 @@ const kinds: readonly Kind[] = [
     sameCause: (testCase) => JSON.stringify([text(testCase, 'problem'), text(testCase, 'issuer')]),
     finding(variant, { place }, testCase): NamedFinding {
       const problem = text(testCase, 'problem') ?? '';
-      // A code is about the authority. OpenSSL's own words are about the certificate itself, which no tls.ca repairs.
+      // An error code points to the issuer. A sentence from OpenSSL describes a defect of the certificate, which tls.ca cannot fix.
       if (problem.includes(' '))
         return { id: 'certificate-untrusted', variant: variant === undefined ? 'defect' : `${variant}-defect`, values: { place, problem } };
       const refinement = problem === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' ? 'no-issuer' : undefined;
@@ -84,19 +85,20 @@ function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
   return cases.every(({ cell }) => cell.entry === 'balancer') ? 'balancer' : 'several-places';
 }
 
+/** True if the test case compares what a node offers in the TLS handshake, and not its certificate. */
 const isOffer = (testCase: TestCase): boolean => testCase.node !== undefined && testCase.part !== undefined;
 
-const died = (testCase: JudgedCase): boolean => failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
+const failedToConnect = (testCase: JudgedCase): boolean => failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
 
-/** What is lost because nobody gets a connection there: clients hang up on such a certificate. */
-function lostTo(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
+/** Returns the other test cases that fail or are blocked because clients reject these certificates. */
+function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const nodes = cases.flatMap(({ cell }) => cell.node ?? []);
   const ofBalancer = cases.some(({ cell }) => cell.entry === 'balancer');
   const environments = cases.flatMap(({ cell }) => (cell.node === undefined && cell.entry === undefined ? (cell.part ?? []) : []));
   return [
     ...nodes.flatMap((node) => [
       ...failingOn(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
-      ...throughBalancer(view, node, died),
+      ...throughBalancer(view, node, failedToConnect),
     ]),
     ...(nodes.length === 0 ? [] : [...responsesFallTo(view, nodes), ...readsFrom(view, nodes)]),
     ...view.cells.filter(
@@ -107,7 +109,7 @@ function lostTo(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCas
   ];
 }
 
-function about(view: RunView, kind: Kind, cases: readonly JudgedCase[], suspects: readonly Suspect[]): readonly Claim[] {
+function claimsFor(view: RunView, kind: CertificateProblem, cases: readonly JudgedCase[], suspects: readonly Suspect[]): readonly Claim[] {
   const [first] = cases;
   if (first === undefined) return [];
   const names = cases.map((testCase) => suspectOf(testCase).level);
@@ -117,32 +119,32 @@ function about(view: RunView, kind: Kind, cases: readonly JudgedCase[], suspects
       suspects,
       facts: cases.map(
         (testCase) =>
-          `${suspectOf(testCase).level} presents ${text(testCase, 'subject')}, issued by ${text(testCase, 'issuer')}, valid until ${day(testCase)}${text(testCase, 'problem') === undefined ? '' : ` (${text(testCase, 'problem')})`}`,
+          `${suspectOf(testCase).level} presents ${text(testCase, 'subject')}, issued by ${text(testCase, 'issuer')}, valid until ${expiryDate(testCase)}${text(testCase, 'problem') === undefined ? '' : ` (${text(testCase, 'problem')})`}`,
       ),
       next: showCertificate(view, first.cell),
-      explains: [...cases, ...(kind.code === 'certificate-expires-soon' ? [] : lostTo(view, cases))],
+      explains: [...cases, ...(kind.code === 'certificate-expires-soon' ? [] : effectsOfRejection(view, cases))],
     }),
   ];
 }
 
-/** Equal certificates on several nodes are one cause; on every https address there is, a cause of everything. */
-function ofKind(view: RunView, kind: Kind): readonly Claim[] {
-  const shown = casesOf(view, 'tls').filter(({ cell }) => !isOffer(cell));
-  const red = shown.filter((testCase) => failedWith(testCase, kind.code));
-  const causes = unique(red.map(kind.sameCause));
+/** The same certificate on several nodes makes one claim. If every HTTPS address presents it, the suspect is the whole cluster. */
+function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[] {
+  const certificateCases = casesOf(view, 'tls').filter(({ cell }) => !isOffer(cell));
+  const failures = certificateCases.filter((testCase) => failedWith(testCase, kind.code));
+  const causes = unique(failures.map(kind.sameCause));
   return causes.flatMap((cause) => {
-    const cases = red.filter((testCase) => kind.sameCause(testCase) === cause);
-    if (cases.length > 1 && cases.length === shown.length) return about(view, kind, cases, [everything]);
+    const cases = failures.filter((testCase) => kind.sameCause(testCase) === cause);
+    if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [everything]);
     const factors = unique(cases.map((testCase) => suspectOf(testCase).factor));
     return factors.flatMap((factor) => {
-      const own = cases.filter((testCase) => suspectOf(testCase).factor === factor);
-      return about(view, kind, own, own.map(suspectOf));
+      const casesOfFactor = cases.filter((testCase) => suspectOf(testCase).factor === factor);
+      return claimsFor(view, kind, casesOfFactor, casesOfFactor.map(suspectOf));
     });
   });
 }
 
-/** Certificates that clients hang up on, or soon will. */
+/** Proposes findings for certificates that clients reject, or that expire soon. */
 export const certificates: Rule = {
   id: 'certificates',
-  propose: (view) => kinds.flatMap((kind) => ofKind(view, kind)),
+  propose: (view) => kinds.flatMap((kind) => claimsOfKind(view, kind)),
 };

@@ -23,21 +23,21 @@ const timesSlowed = (view: RunView, { request }: Responded): number => view.seen
 const isLimit = ({ http, request }: Responded): boolean => limitIn(http)?.isCertain === true && request.bearer.kind !== 'rate-limit';
 const metLimit = (view: RunView) => (one: Responded) => isLimit(one) || timesSlowed(view, one) > 0;
 
-/** Refusals by a limit that left room for an application, and not for this run. */
-function limitedAt(view: RunView, place: string): readonly Responded[] {
-  const all = exchangesWith(view, place);
+/** Returns the rate-limit rejections at a target, if the limit first allowed a burst that is large enough for an application. */
+function limitedAt(view: RunView, target: string): readonly Responded[] {
+  const all = exchangesWith(view, target);
   return all.findIndex(metLimit(view)) < MIN_BURST ? [] : all.filter(isLimit);
 }
 
 const nameOf = ({ request: { method, path } }: Responded): string => `${method} ${pathRoot(path)}`;
 
-/** Refusals of a guard: from one moment on it passes nothing on, not even what it passed on before. */
-function bannedAt(view: RunView, place: string): readonly Responded[] {
-  const [refused, served] = partition(exchangesWith(view, place), ({ http, reading }) => http.status === 403 && reading.isFromGateway);
+/** Returns the 403 responses of a ban: from some moment on, a gateway rejects even the requests that it let through before. */
+function bannedAt(view: RunView, target: string): readonly Responded[] {
+  const [refused, served] = partition(exchangesWith(view, target), ({ http, reading }) => http.status === 403 && reading.isFromGateway);
   const lastMs = served.at(-1)?.fromMs ?? 0;
   const names = new Set(served.map(nameOf));
-  const again = refused.filter((one) => names.has(nameOf(one)));
-  const isBan = served.length >= MIN_BURST && again.length > 1 && again.every(({ toMs }) => toMs >= lastMs);
+  const servedBefore = refused.filter((one) => names.has(nameOf(one)));
+  const isBan = served.length >= MIN_BURST && servedBefore.length > 1 && servedBefore.every(({ toMs }) => toMs >= lastMs);
   return isBan ? refused.filter(({ toMs }) => toMs >= lastMs) : [];
 }
 
@@ -49,15 +49,15 @@ function passedOnByBalancer(view: RunView): readonly Responded[] {
     : [];
 }
 
-function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
-  const places = [BALANCER, ...nodesOf(view)];
+function refusalClaims(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
+  const targets = [BALANCER, ...nodesOf(view)];
   const limited = isOnEveryNode
     ? union(
-        places.flatMap((place) => limitedAt(view, place)),
+        targets.flatMap((place) => limitedAt(view, place)),
         passedOnByBalancer(view),
       )
     : limitedAt(view, BALANCER).filter(({ reading, http }) => reading.isFromGateway && http.servedBy === undefined);
-  const refused = [...limited, ...places.flatMap((place) => bannedAt(view, place))];
+  const refused = [...limited, ...targets.flatMap((place) => bannedAt(view, place))];
   if (refused.length === 0) return [];
   // Pages of the dashboard do not show their author, so the same body decides.
   const bodies = new Set(refused.map(({ http }) => `${http.status} ${http.body}`));
@@ -89,7 +89,7 @@ function refusal(view: RunView, isOnEveryNode: boolean): readonly Claim[] {
   ];
 }
 
-/** One node made the run slow down, and then served everything. */
+/** Warns if exactly one node made the run slow down, and then served every request. */
 function slowingNode(view: RunView, [node, another]: readonly string[]): readonly Claim[] {
   if (node === undefined || another !== undefined || nodesOf(view).length < 2) return [];
   const times = sumBy(exchangesWith(view, node), (one) => timesSlowed(view, one));
@@ -100,11 +100,11 @@ function slowingNode(view: RunView, [node, another]: readonly string[]): readonl
   return [{ ...claim, finding: { ...claim.finding, pattern: 'by-rate' }, standsAlone: true }];
 }
 
-/** Rate limits and guards that this run set off by its own requests. */
+/** Proposes findings for rate limits and bans that this run triggered with its own requests. */
 export const clientRefused: Rule = {
   id: 'client-refused',
   propose(view) {
     const limiting = nodesOf(view).filter((node) => exchangesWith(view, node).some(metLimit(view)));
-    return [...refusal(view, limiting.length === nodesOf(view).length), ...slowingNode(view, limiting)];
+    return [...refusalClaims(view, limiting.length === nodesOf(view).length), ...slowingNode(view, limiting)];
   },
 };

@@ -10,8 +10,8 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
 /**
- * The comparisons that fail because of a gap: those of the nodes that lack the items, those without a majority, and those in which a node is
- * outvoted only for having more than the lacking nodes.
+ * Returns the comparisons that fail because of a gap, which is a set of configuration items that declared routes need and some nodes lack.
+ * These are the comparisons of the lacking nodes, those without a majority, and those where a node is outvoted only for having more items.
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   return differences.filter((testCase) => {
@@ -20,7 +20,7 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
     if (!gap.having.includes(node)) return false;
     if (failedWith(testCase, 'differs-no-majority')) return true;
     if (!texts(testCase, 'majorityNodes').some((other) => gap.lacking.includes(other))) return false;
-    // A comparison of the user's own may be about something else.
+    // A comparison that the user declared may be about something else.
     if (check === 'consistency' && !gap.items.some(({ id }) => texts(testCase, 'diff').some((line) => line.includes(id)))) return false;
     // Whoever fills an empty autoselect often changes its fallback too.
     return flag(testCase, 'hasOnlyMore') || (part === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty));

@@ -6,8 +6,8 @@ import { isNarrowed } from '../../record/gaps.js';
 import { describeFinding } from '../describe/describe-finding.js';
 
 /**
- * What has to be declared before a clean result says anything: without a user identity nothing asks a node for something that is only in its
- * database, so a node on a file of its own looks like all others. A run that was narrowed on purpose does not say so.
+ * Returns a finding if the cluster file declares no user identity. Without one, no request needs the database, so a node that fell back to
+ * its own SQLite file looks healthy. A run that was narrowed on purpose gets no such finding.
  */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
   // A cluster without authentication has no user to declare; its report lists the database as not tested.

@@ -32,25 +32,28 @@ interface CredentialMistake {
   readonly refusals: readonly Refusal[];
 }
 
-const patterns: readonly CredentialMistake[] = [
+const MISTAKES: readonly CredentialMistake[] = [
   { id: 'token-lacks-scope', refusals: ['scope-lacks-api'] },
   { id: 'username-differs', refusals: ['another-users-path'] },
   { id: 'wrong-route-prefix', refusals: ['global-token-on-user-path', 'user-token-on-global-path'] },
   { id: 'token-unknown-everywhere', refusals: ['unknown-token'] },
 ];
 
+/** What the run has shown about identities and nodes. */
 interface Known {
+  /** The identities that some node accepts. */
   readonly accepted: ReadonlySet<string>;
-  readonly telling: ReadonlySet<string>;
-  readonly strangers: ReadonlySet<string>;
+  /** The nodes whose responses show whether a token is valid. */
+  readonly authenticatingNodes: ReadonlySet<string>;
+  readonly onOtherDatabase: ReadonlySet<string>;
 }
 
-const itemAs = (view: RunView, testCase: JudgedCase): string | undefined =>
+const identityUsedBy = (view: RunView, testCase: JudgedCase): string | undefined =>
   testCase.cell.identity ??
   (isOfCheck(testCase, 'consistency') ? view.ctx.cluster.consistency.find((one) => one.id === testCase.cell.part)?.as : undefined);
 
-/** What of the other test cases had to go without, because this was the only identity of its kind that could have been used. */
-function lackingIt(view: RunView, known: Known, id: string): readonly JudgedCase[] {
+/** Returns the blocked test cases, unless another accepted identity of the same kind could have replaced this one. */
+function blockedWithoutIdentity(view: RunView, known: Known, id: string): readonly JudgedCase[] {
   const refused = acceptedCases(view).filter((testCase) => testCase.cell.identity === id);
   const declaredKind = identityOf(view, id)?.kind;
   const trueKind = refused.some((testCase) => refusedAs(testCase, 'global-token-on-user-path'))
@@ -61,14 +64,14 @@ function lackingIt(view: RunView, known: Known, id: string): readonly JudgedCase
   const others = view.ctx.cluster.identities.filter(
     (other) => other.id !== id && (other.kind === trueKind || other.kind === declaredKind) && known.accepted.has(other.id),
   );
-  const spared = (kind: string | undefined): boolean => others.some((other) => other.kind === kind);
-  return spared(trueKind) && spared(declaredKind) ? [] : view.cells.filter(isBlocked);
+  const hasSubstitute = (kind: string | undefined): boolean => others.some((other) => other.kind === kind);
+  return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlocked);
 }
 
-function explained(view: RunView, known: Known, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
-  const own = view.cells.filter((testCase) => itemAs(view, testCase) === id);
-  // A token taken for what it is not is refused, or let in, at other places than those it is declared for.
-  const refusedHere = own.filter(
+function explainedCases(view: RunView, known: Known, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
+  const casesOfIdentity = view.cells.filter((testCase) => identityUsedBy(view, testCase) === id);
+  // A token that is declared as the wrong kind is rejected, or accepted, on other paths than its declaration predicts.
+  const refusedHere = casesOfIdentity.filter(
     (testCase) =>
       refusedAs(testCase, ...refusals) ||
       failedWith(testCase, 'row-differs') ||
@@ -80,7 +83,7 @@ function explained(view: RunView, known: Known, id: string, refusals: readonly R
       testCase.cell.identity === undefined &&
       refusedAs(testCase, ...refusals.filter((one) => one !== 'unknown-token' || !isUser(view, id))),
   );
-  return [...refusedHere, ...own.filter(isBlocked), ...chats, ...probes, ...lackingIt(view, known, id)];
+  return [...refusedHere, ...casesOfIdentity.filter(isBlocked), ...chats, ...probes, ...blockedWithoutIdentity(view, known, id)];
 }
 
 function findingFor(view: RunView, identity: string, { id }: CredentialMistake): NamedFinding {
@@ -91,7 +94,7 @@ function findingFor(view: RunView, identity: string, { id }: CredentialMistake):
   return { id, variant: isAsDeclared ? 'as-declared' : undefined };
 }
 
-function about(
+function claimFor(
   view: RunView,
   known: Known,
   id: string,
@@ -109,25 +112,25 @@ function about(
       ...ownerFacts(view, id),
     ],
     next: probeIdentity(view, node, id),
-    explains: explained(view, known, id, pattern.refusals),
+    explains: explainedCases(view, known, id, pattern.refusals),
     ...(withoutPeers ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
   });
 }
 
-function propose(view: RunView, known: Known, id: string, pattern: CredentialMistake): readonly Claim[] {
-  const cases = acceptedCases(view).filter((testCase) => testCase.cell.identity === id && known.telling.has(testCase.cell.node ?? ''));
+function claimsForIdentity(view: RunView, known: Known, id: string, pattern: CredentialMistake): readonly Claim[] {
+  const cases = acceptedCases(view).filter(({ cell }) => cell.identity === id && known.authenticatingNodes.has(cell.node ?? ''));
   const refused = cases.filter((testCase) => refusedAs(testCase, ...pattern.refusals));
   if (refused.length === 0 || cases.some(passed)) return [];
-  if (pattern.id !== 'token-unknown-everywhere') return [about(view, known, id, pattern, refused, false)];
+  if (pattern.id !== 'token-unknown-everywhere') return [claimFor(view, known, id, pattern, refused, false)];
 
-  // A node on another database knows no user's token: it says nothing about this one.
-  const meant = isUser(view, id) ? refused.filter((testCase) => !known.strangers.has(testCase.cell.node ?? '')) : refused;
+  // A node on another database rejects the token of every user, so it says nothing about this token.
+  const meant = isUser(view, id) ? refused.filter((testCase) => !known.onOtherDatabase.has(testCase.cell.node ?? '')) : refused;
   const others = cases.filter((testCase) => !refused.includes(testCase) && failed(testCase));
   if (meant.length === 0 || others.length > 0) return [];
-  const kin = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
-  const kinAccepted = kin.some((other) => known.accepted.has(other.id));
-  if (isUser(view, id) && kin.length > 0 && !kinAccepted) return [];
-  return [about(view, known, id, pattern, meant, !kinAccepted)];
+  const peers = view.ctx.cluster.identities.filter((other) => other.id !== id && other.kind === identityOf(view, id)?.kind);
+  const isPeerAccepted = peers.some((other) => known.accepted.has(other.id));
+  if (isUser(view, id) && peers.length > 0 && !isPeerAccepted) return [];
+  return [claimFor(view, known, id, pattern, meant, !isPeerAccepted)];
 }
 
 /** True if a node rejected a user's token as unknown outside the users' paths. That rules out a proxy which changes only those paths. */
@@ -137,9 +140,9 @@ const rejectsUsersOnOtherPaths = (view: RunView): boolean =>
     .filter(({ request: { bearer, path } }) => bearer.kind === 'identity' && isUser(view, bearer.id) && !path.startsWith('/api/u/'))
     .some(({ reading }) => reading.refusal === 'unknown-token');
 
-/** No node knows any user's token, although they read the declared database: one cause, not one for each user. */
+/** Makes one claim for all users if the nodes read the declared database, but reject the token of every user as unknown. */
 function everyUser(view: RunView, known: Known): readonly Claim[] {
-  const cases = acceptedCases(view).filter(({ cell }) => isUser(view, cell.identity) && known.telling.has(cell.node ?? ''));
+  const cases = acceptedCases(view).filter(({ cell }) => isUser(view, cell.identity) && known.authenticatingNodes.has(cell.node ?? ''));
   const users = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const isRead = casesOf(view, 'shared-database').some((testCase) => testCase.cell.node !== undefined && passed(testCase));
   if (users.length < 2 || !isRead || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
@@ -149,7 +152,7 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
       suspects: [{ factor: 'store', level: 'mysql' }],
       facts: [`every node rejects the tokens of ${users.join(', ')} as unknown`, 'the nodes accept a new token in the declared database'],
       explains: [
-        ...users.flatMap((id) => explained(view, known, id, ['unknown-token'])),
+        ...users.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => refusedAs(testCase, 'unknown-token') && text(testCase, 'kind') === 'user'),
       ],
       ...(rejectsUsersOnOtherPaths(view) ? {} : { attribution: 'aliased' as const, rivals: [[everything]] }),
@@ -157,9 +160,9 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
   ];
 }
 
-/** No node knows any of several global tokens: they are in one list, so that is one cause. */
+/** Makes one claim if the nodes reject all of several global tokens as unknown, because one list holds them all. */
 function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
-  const cases = acceptedCases(view).filter((testCase) => isGlobalCase(view, testCase) && known.telling.has(testCase.cell.node ?? ''));
+  const cases = acceptedCases(view).filter((testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''));
   const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const [[first, second], [node = '']] = [identities, nodesOf(view)];
   if (first === undefined || second === undefined || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
@@ -169,21 +172,21 @@ function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
       suspects: identities.map((level) => ({ factor: 'identity', level })),
       facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
       next: probeIdentity(view, node, first),
-      explains: identities.flatMap((id) => explained(view, known, id, ['unknown-token'])),
+      explains: identities.flatMap((id) => explainedCases(view, known, id, ['unknown-token'])),
     }),
   ];
 }
 
-/** Identities that every node refuses as they are declared: what is wrong is in the cluster file or in the token, not in a node. */
+/** Proposes findings for identities that every node rejects. The mistake is then in the cluster file or in the token, and not in a node. */
 export const credentials: Rule = {
   id: 'credentials',
   propose(view) {
     const known: Known = {
       accepted: acceptedIdentities(view),
-      telling: new Set(nodesWithAuthSignal(view)),
-      strangers: nodesOnOtherDatabase(view),
+      authenticatingNodes: new Set(nodesWithAuthSignal(view)),
+      onOtherDatabase: nodesOnOtherDatabase(view),
     };
-    const claims = view.ctx.cluster.identities.flatMap(({ id }) => patterns.flatMap((pattern) => propose(view, known, id, pattern)));
+    const claims = view.ctx.cluster.identities.flatMap(({ id }) => MISTAKES.flatMap((pattern) => claimsForIdentity(view, known, id, pattern)));
     return [...claims, ...everyUser(view, known), ...everyGlobalToken(view, known), ...exchangedTokens(view, claims)];
   },
 };

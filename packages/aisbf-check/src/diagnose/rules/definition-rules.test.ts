@@ -31,7 +31,7 @@ it('a fact is left out where a record lacks its value', () => {
   expect(finding?.evidence.facts.join()).not.toMatch(/MySQL said|undefined/);
 });
 
-it('a conclusion that no definition knows forbids a name that stands on single responses', () => {
+it('a result that no definition covers suppresses findings that rest on single responses', () => {
   const unhealthy = failing({ check: 'node-health', node: 'aisbf-1' }, 'unexpected-status');
   const named = (code: string) => found(unhealthy, failing({ check: 'revocation', node: 'aisbf-1' }, code)).map(({ id }) => id);
   expect(named('unexpected-status')).toEqual(['node-unhealthy']);

@@ -9,7 +9,7 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { findMatches } from './matches.js';
 
-/** Stands in a title for a value that the record lacks. */
+/** A title shows this in place of a value that the run record lacks. */
 const UNKNOWN_VALUE = '?';
 
 function claimFor(definition: CatalogueEntry, match: Match, variants: readonly string[], explanation: Explanation): Claim {
@@ -46,7 +46,7 @@ const claimsOfVariants = (view: RunView, definition: CatalogueEntry): readonly C
     detect === undefined ? [] : findMatches(view, detect, title).map((match) => claimFor(definition, match, [name], detect)),
   );
 
-/** One rule for each finding whose definition says when it applies. */
+/** Turns each finding definition that has a `detect` condition into a rule, which proposes that finding wherever the condition is met. */
 export const definitionRules: readonly Rule[] = catalogue
   .filter((definition) => detectionsOf(definition).length > 0)
   .map((definition) => ({

@@ -30,7 +30,7 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
   return [{ ...claim, standsAlone: true }];
 }
 
-/** Declared rotations and autoselects that have no member on any node. The listings show it, without a chat. */
+/** Proposes findings for declared rotations and autoselects that have no member on any node. The nodes' listings show this without a chat. */
 export const emptyRoutes: Rule = {
   id: 'empty-routes',
   propose: (view) =>

@@ -9,7 +9,7 @@ import { everything } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-const broken = [
+const FAILURE_CODES = [
   'internal-error',
   'upstream-failed',
   'all-providers-failed',
@@ -20,20 +20,20 @@ const broken = [
 
 const isSlow = (testCase: JudgedCase): boolean => failedWith(testCase, 'too-slow');
 
-/** It came later than its route allows, or not in the time that anybody waits: where nodes wait for something, the one or the other. */
+/** True if the chat timed out or exceeded its route's latency limit. Nodes that wait for a dependency can cause either. */
 const isLate = (testCase: JudgedCase): boolean => timedOut(testCase) || isSlow(testCase);
 
-const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...broken) || isLate(testCase);
+const isBroken = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isLate(testCase);
 
-/** What all of them have in common says where to look first. */
-function variantFor(view: RunView, red: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
-  if (red.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
-  if (red.every(isLate)) return 'hangs';
-  const errorClass = prevailingClass(errorResponsesOf(view, red))?.id;
+/** Chooses the variant of the finding, and so its first check, by what all failures have in common. */
+function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
+  if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
+  if (failures.every(isLate)) return 'hangs';
+  const errorClass = prevailingClass(errorResponsesOf(view, failures))?.id;
   return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
 }
 
-/** Errors of the nodes themselves are no provider's; else all providers may have failed at once. */
+/** Names the providers as an alternative cause, because all may have failed at once. Internal errors of the nodes rule that out. */
 const alternatives = (variant: ReturnType<typeof variantFor>, providers: readonly string[]): Pick<ClaimParts, 'attribution' | 'rivals'> =>
   variant === 'server-error' ? {} : { attribution: 'aliased', rivals: [providers.map((level) => ({ factor: 'provider', level }))] };
 
@@ -46,21 +46,21 @@ function propose(view: RunView): readonly Claim[] {
   const sick = sickNodes(view);
   const nodes = nodesOf(view).filter((node) => !sick.has(node));
   const chats = directChats(view).filter(({ cell }) => nodes.includes(cell.node ?? ''));
-  const red = chats.filter(isBroken);
-  const providers = unique(red.flatMap((testCase) => (providersOf(testCase).length === 1 ? providersOf(testCase) : [])));
-  const everywhere = nodes.length > 0 && nodes.every((node) => red.some(({ cell }) => cell.node === node));
-  // A store that does not answer here either is reason enough.
-  const isStore = view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'));
-  // Where all are completed and late, it is how slow the nodes are (`every-node`).
-  if (!everywhere || providers.length < 2 || chats.some(passed) || red.every(isSlow) || isStore) return [];
-  const variant = variantFor(view, red);
+  const failures = chats.filter(isBroken);
+  const providers = unique(failures.flatMap((testCase) => (providersOf(testCase).length === 1 ? providersOf(testCase) : [])));
+  const everywhere = nodes.length > 0 && nodes.every((node) => failures.some(({ cell }) => cell.node === node));
+  // A store that this run cannot reach either already explains the failures.
+  const isStoreUnreachable = view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'));
+  // If all chats complete but are late, the finding about slow nodes (variant `every-node`) covers them.
+  if (!everywhere || providers.length < 2 || chats.some(passed) || failures.every(isSlow) || isStoreUnreachable) return [];
+  const variant = variantFor(view, failures);
   return [
     makeClaim('every-chat-fails', {
       finding: { id: 'every-chat-fails', variant },
       suspects: [everything],
       facts: [
-        `${plural(red.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${codesOf(red)})`,
-        ...errorsInTheirWords(view, red),
+        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${codesOf(failures)})`,
+        ...errorsInTheirWords(view, failures),
       ],
       explains: [
         ...view.cells.filter((testCase) => isBroken(testCase) && (testCase.cell.route !== undefined || isLate(testCase))),
@@ -73,5 +73,5 @@ function propose(view: RunView): readonly Claim[] {
   ];
 }
 
-/** No chat is completed anywhere: one cause for all is likelier than as many broken providers. */
+/** Proposes one finding if no chat completes on any node. One common cause is more likely than a separate fault in every provider. */
 export const everyChatFails: Rule = { id: 'every-chat-fails', propose };

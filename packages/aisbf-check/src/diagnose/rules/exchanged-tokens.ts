@@ -5,7 +5,7 @@ import { ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-/** Whose token an identity has instead of its own: another declared identity's. A token that no row holds and a node knows is a global one. */
+/** Returns the declared identity whose token `id` is using. A token that the nodes know and that has no row in MySQL is a global token. */
 function holderOf(view: RunView, claim: Claim, id: string, others: readonly string[]): string | undefined {
   const owner = ownerOf(view, id);
   if (owner !== undefined) return others.find((other) => identityOf(view, other)?.username === owner);
@@ -16,14 +16,14 @@ function holderOf(view: RunView, claim: Claim, id: string, others: readonly stri
   return isGlobal && globals.length === 1 ? globals[0] : undefined;
 }
 
-/** Identities of which each has the token of the next, and the last that of the first. */
-function ringFrom(start: string, next: ReadonlyMap<string, string>): readonly string[] {
+/** Returns the cycle of identities in which each has the token of the next. The list is empty if `start` is not part of a cycle. */
+function cycleFrom(start: string, next: ReadonlyMap<string, string>): readonly string[] {
   const ring = [start];
-  for (let at = next.get(start); at !== undefined && !ring.includes(at); at = next.get(at)) ring.push(at);
+  for (let current = next.get(start); current !== undefined && !ring.includes(current); current = next.get(current)) ring.push(current);
   return next.get(ring.at(-1) ?? '') === start ? ring : [];
 }
 
-/** Identities that are rejected because each has another's token: one mistake in the secrets, not one for each identity. */
+/** Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets. */
 export function exchangedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const byIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level }) => [level, claim] as const)));
   const ids = [...byIdentity.keys()];
@@ -34,7 +34,7 @@ export function exchangedTokens(view: RunView, claims: readonly Claim[]): readon
       return holder === undefined ? [] : [[id, holder] as const];
     }),
   );
-  const rings = ids.map((id) => ringFrom(id, next)).filter((ring) => ring.length > 1 && ring[0] === ring.toSorted()[0]);
+  const rings = ids.map((id) => cycleFrom(id, next)).filter((ring) => ring.length > 1 && ring[0] === ring.toSorted()[0]);
   return rings.map((ring) =>
     makeClaim('credentials', {
       finding: { id: 'tokens-exchanged' },

@@ -17,6 +17,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { oncePer } from '../../model/once.js';
+import type { NamedFinding } from '../describe/named-finding.js';
 import { inFull } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
 import { isBlocked, readsFrom, responsesFallTo, throughBalancer } from '../facts/consequences.js';
@@ -26,27 +27,27 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
-const items = oncePer((view: RunView): readonly JudgedCase[] => [
+const comparisons = oncePer((view: RunView): readonly JudgedCase[] => [
   ...casesOf(view, 'same-inventory'),
   ...casesOf(view, 'same-version'),
   ...casesOf(view, 'consistency'),
 ]);
 
-const apart = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority', 'empty');
-const unlisted = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
+const differs = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority', 'empty');
+const isUnknownRouteOrProvider = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
-/** What a user has is a row of the database, not of these files. */
+/** A user's routes are rows of the database, so they say nothing about the configuration files of a node. */
 const ofUserRoute = (testCase: JudgedCase): boolean => text(testCase, 'kind')?.startsWith('user-') === true;
 
-/** A node that lets anybody in knows no user, so what is theirs says nothing of its configuration. */
-const usersLost = (view: RunView, testCase: JudgedCase): boolean =>
+/** A node with authentication disabled knows no user, so its failures for users say nothing about its configuration. */
+const isUserOnOpenNode = (view: RunView, testCase: JudgedCase): boolean =>
   isUser(view, testCase.cell.identity) && openNodes(view).has(testCase.cell.node ?? '');
 
-/** Routes over the nodes' own files that this node alone does not know: the apps' own list says which side of a disagreement is wrong. */
-const lacks = (view: RunView, node: string): readonly JudgedCase[] =>
+/** Returns the chats over global routes that this node does not know and another node serves. They show which side of a difference is wrong. */
+const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
     (testCase) =>
-      unlisted(testCase) && !ofUserRoute(testCase) && !usersLost(view, testCase) && sameChatOnEachNode(view, testCase).some(passed),
+      isUnknownRouteOrProvider(testCase) && !ofUserRoute(testCase) && !isUserOnOpenNode(view, testCase) && sameChatOnEachNode(view, testCase).some(passed),
   );
 
 const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
@@ -55,7 +56,7 @@ const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'ver
 
 /** Returns the test cases that fail or are skipped because the files of a node differ in these comparisons. */
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
-  const lacksRoutes = lacks(view, node).length > 0;
+  const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
   const cache = providersDiffer
     ? casesOf(view, 'shared-cache').filter(
@@ -65,13 +66,13 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
   return [
     ...directCasesOn(view, node).filter(
       (testCase) =>
-        unlisted(testCase) ||
+        isUnknownRouteOrProvider(testCase) ||
         failedWith(testCase, 'empty') ||
         ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlocked(testCase)),
     ),
     ...readsFrom(view, [node]),
     ...cache,
-    ...throughBalancer(view, node, unlisted),
+    ...throughBalancer(view, node, isUnknownRouteOrProvider),
   ];
 }
 
@@ -91,16 +92,16 @@ function groupKeyOf({ node, differences }: Drift): string {
   );
 }
 
-function aboutGroup(view: RunView, group: readonly Drift[]): Claim {
+function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
   const nodes = group.map(({ node }) => node);
-  const red = group.flatMap(({ differences }) => differences);
-  const missing = unique(nodes.flatMap((node) => lacks(view, node)).flatMap(({ cell }) => cell.route ?? []));
+  const failures = group.flatMap(({ differences }) => differences);
+  const missing = unique(nodes.flatMap((node) => chatsOverMissingRoutes(view, node)).flatMap(({ cell }) => cell.route ?? []));
   const isOne = nodes.length === 1;
   return makeClaim('inventory', {
-    finding: { id: red.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
+    finding: { id: failures.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
     suspects: nodes.map(nodeSuspect),
     facts: [
-      `${inFull(nodes)} ${isOne ? 'differs' : 'agree with each other, and differ from the rest'} in: ${partsOf(red).join(', ') || 'the routes it knows'}`,
+      `${inFull(nodes)} ${isOne ? 'differs' : 'agree with each other, and differ from the rest'} in: ${partsOf(failures).join(', ') || 'the routes it knows'}`,
       ...(missing.length > 0 ? [`${isOne ? 'it alone does' : 'they alone do'} not know: ${missing.join(', ')}`] : []),
     ],
     explains: [
@@ -115,9 +116,9 @@ function aboutGroup(view: RunView, group: readonly Drift[]): Claim {
 }
 
 /** One claim for each set of nodes that lack what declared routes need. A node with another version has its own finding, which says more. */
-function aboutGaps(view: RunView, red: readonly JudgedCase[]): readonly Claim[] {
-  const versions = red.filter(isVersion);
-  const differences = red.filter((testCase) => !isVersion(testCase) && (apart(testCase) || hasPeer(view, testCase)));
+function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
+  const versions = failures.filter(isVersion);
+  const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || hasPeer(view, testCase)));
   const gaps = configGaps(view).filter(({ lacking }) => !versions.some(({ cell }) => lacking.includes(cell.node ?? '')));
   return gaps.map((gap) => {
     const ofGap = differencesOf(gap, differences);
@@ -132,77 +133,94 @@ function aboutGaps(view: RunView, red: readonly JudgedCase[]): readonly Claim[] 
   });
 }
 
-function nobodysMajority(view: RunView, red: readonly JudgedCase[]): Claim {
-  const nodes = nodesOf(view).filter((node) => red.some((testCase) => testCase.cell.node === node));
-  const version = red.some(isVersion);
+function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
+  const nodes = nodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
+  const version = failures.some(isVersion);
   return makeClaim('inventory', {
     finding: { id: version ? 'node-other-version' : 'node-config-differs', variant: 'no-majority' },
     suspects: nodes.map(nodeSuspect),
-    facts: [`they differ in: ${partsOf(red).join(', ')}; no value has a majority`],
-    explains: red,
+    facts: [`they differ in: ${partsOf(failures).join(', ')}; no value has a majority`],
+    explains: failures,
     attribution: 'ambiguous',
     rivals: nodes.map((node) => [nodeSuspect(node)]),
   });
 }
 
-function notAsDeclared(view: RunView): readonly Claim[] {
-  const red = items(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
-  const named = unique(red.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
+/** A title of 70 characters has this much room for the id of a spec and its projection together. */
+const MAX_ID_AND_PROJECTION_LENGTH = 29;
+
+/** Chooses the title by the kind of mismatch: no value at all, another value than declared, or other rows than the database has. */
+function notAsDeclaredFinding(view: RunView, item: string, failures: readonly JudgedCase[]): NamedFinding {
+  const id = 'not-as-declared';
+  const isSpec = failures.every((testCase) => isOfCheck(testCase, 'consistency'));
+  const spec = isSpec ? view.ctx.cluster.consistency.find((candidate) => candidate.id === item) : undefined;
+  if (failures.every((testCase) => failedWith(testCase, 'empty'))) {
+    if (spec?.project === undefined) return { id, variant: 'no-value', values: { item } };
+    const fitsTitle = item.length + spec.project.length <= MAX_ID_AND_PROJECTION_LENGTH;
+    return { id, variant: 'spec-no-match', values: { item, projection: fitsTitle ? spec.project : '`project`' } };
+  }
+  if (spec === undefined) return { id, values: { item } };
+  return { id, variant: spec.expect === 'rows' ? 'spec-rows' : 'spec-value', values: { item } };
+}
+
+function notAsDeclaredClaims(view: RunView): readonly Claim[] {
+  const failures = comparisons(view).filter((testCase) => failedWith(testCase, 'not-as-declared', 'empty'));
+  const named = unique(failures.map((testCase) => `${testCase.cell.check} ${testCase.cell.part}`));
   return named.flatMap((name) => {
     const same = (testCase: JudgedCase): boolean => `${testCase.cell.check} ${testCase.cell.part}` === name;
-    const own = red.filter(same);
-    const part = own[0]?.cell.part ?? '';
-    const others = items(view).some((testCase) => same(testCase) && passed(testCase));
-    if (others || own.length < 2) return [];
+    const failuresOfItem = failures.filter(same);
+    const part = failuresOfItem[0]?.cell.part ?? '';
+    const passesSomewhere = comparisons(view).some((testCase) => same(testCase) && passed(testCase));
+    if (passesSomewhere || failuresOfItem.length < 2) return [];
     return [
       makeClaim('inventory', {
-        finding: { id: 'not-as-declared', values: { item: part } },
+        finding: notAsDeclaredFinding(view, part, failuresOfItem),
         suspects: [{ factor: 'everything', level: '*' }],
-        facts: [`${part} is not as declared on ${own.length} nodes; they may still agree with each other`],
-        explains: own,
+        facts: [`${part} is not as declared on ${failuresOfItem.length} nodes; they may still agree with each other`],
+        explains: failuresOfItem,
         attribution: 'everything',
       }),
     ];
   });
 }
 
-/** Nodes whose listings or version differ from the others', and those that lack what a declared route needs. */
+/** Proposes findings for nodes whose configuration listings or version differ from the others', or that lack what a declared route needs. */
 export const inventory: Rule = {
   id: 'inventory',
   propose(view) {
-    const differing = items(view).filter((testCase) => apart(testCase) || failedWith(testCase, 'not-as-declared'));
-    const gaps = aboutGaps(view, differing);
+    const differing = comparisons(view).filter((testCase) => differs(testCase) || failedWith(testCase, 'not-as-declared'));
+    const gaps = claimsForGaps(view, differing);
     const ofGaps = new Set(gaps.flatMap(({ explains }) => explains));
-    const red = differing.filter(({ id }) => !ofGaps.has(id));
-    const open = red.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
-    const declaredSo = asDeclared(view, red);
-    const anchored = nodesOf(view).filter((node) => lacks(view, node).some(({ id }) => !ofGaps.has(id)));
+    const failures = differing.filter(({ id }) => !ofGaps.has(id));
+    const withoutMajority = failures.filter((testCase) => failedWith(testCase, 'differs-no-majority'));
+    const outvotedButDeclared = outvotedDeclaredVersions(view, failures);
+    const nodesLackingRoutes = nodesOf(view).filter((node) => chatsOverMissingRoutes(view, node).some(({ id }) => !ofGaps.has(id)));
     const drifts = nodesOf(view).flatMap((node): readonly Drift[] => {
-      const own = red.filter(
-        (testCase) => testCase.cell.node === node && !open.includes(testCase) && !declaredSo.includes(testCase) && hasPeer(view, testCase),
+      const differencesOfNode = failures.filter(
+        (testCase) => testCase.cell.node === node && !withoutMajority.includes(testCase) && !outvotedButDeclared.includes(testCase) && hasPeer(view, testCase),
       );
-      const settled = anchored.includes(node) && anchored.length < nodesOf(view).length;
-      if (own.length === 0 && !settled) return [];
-      // The declared release says which side of a disagreement about it is wrong.
-      const named = own.some(otherThanDeclared) ? [...open.filter(isVersion), ...declaredSo] : [];
-      return [{ node, differences: own, alsoExplains: settled ? open.filter(didNotPass) : named }];
+      const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < nodesOf(view).length;
+      if (differencesOfNode.length === 0 && !isShownWrong) return [];
+      // If the versions differ, the declared release decides which nodes are wrong.
+      const named = differencesOfNode.some(otherThanDeclared) ? [...withoutMajority.filter(isVersion), ...outvotedButDeclared] : [];
+      return [{ node, differences: differencesOfNode, alsoExplains: isShownWrong ? withoutMajority.filter(didNotPass) : named }];
     });
-    const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => aboutGroup(view, group));
-    return [...gaps, ...groups, ...(open.length > 0 ? [nobodysMajority(view, open)] : []), ...notAsDeclared(view)];
+    const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
+    return [...gaps, ...groups, ...(withoutMajority.length > 0 ? [noMajorityClaim(view, withoutMajority)] : []), ...notAsDeclaredClaims(view)];
   },
 };
 
 const otherThanDeclared = (testCase: JudgedCase): boolean => isVersion(testCase) && failedWith(testCase, 'not-as-declared');
 
-/** Versions that most nodes do not have and that the cluster file declares: the others are wrong, be they more. */
-function asDeclared(view: RunView, red: readonly JudgedCase[]): readonly JudgedCase[] {
-  if (!red.some(otherThanDeclared)) return [];
+/** Returns the failed version comparisons of nodes that run the declared release. They are outvoted, but the majority is wrong. */
+function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]): readonly JudgedCase[] {
+  if (!failures.some(otherThanDeclared)) return [];
   const right = casesOf(view, 'same-version')
     .filter(passed)
     .map((testCase) => testCase.cell.node);
-  return red.filter((testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && right.includes(testCase.cell.node));
+  return failures.filter((testCase) => isVersion(testCase) && failedWith(testCase, 'differs') && right.includes(testCase.cell.node));
 }
 
-/** Another node has it right. */
+/** True if another node passes the same comparison. */
 const hasPeer = (view: RunView, testCase: JudgedCase): boolean =>
-  items(view).some((other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && passed(other));
+  comparisons(view).some((other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && passed(other));

@@ -13,35 +13,35 @@ import { everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-/** Limits of clients and of bodies have findings of their own. */
-const OTHERS: readonly number[] = [413, 429];
+/** Body size limits and rate limits have separate findings. */
+const LIMIT_STATUSES: readonly number[] = [413, 429];
 
-/** What the server process of a node says that has as many requests as it takes; a proxy may have taken its name away. */
-const FULL = 'Service Unavailable';
+/** A node's own HTTP server sends this body at its concurrency limit. A proxy may have removed the header that identifies that server. */
+const OVERLOAD_BODY = 'Service Unavailable';
 
-const isProxys = ({ reading, http }: Responded): boolean =>
-  reading.isFromGateway && !OTHERS.includes(http.status) && http.body.trim() !== FULL;
+const isProxyError = ({ reading, http }: Responded): boolean =>
+  reading.isFromGateway && !LIMIT_STATUSES.includes(http.status) && http.body.trim() !== OVERLOAD_BODY;
 
-/** Test cases that rest on such an error. The author of a dashboard page is unknown, so its status decides. */
-function restingOn(view: RunView, errors: readonly Responded[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
+/** Returns the test cases that failed because of a proxy's error. The author of a dashboard page is unknown, so its status decides. */
+function casesFailedBy(view: RunView, errors: readonly Responded[], cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const statuses = new Set(errors.map(({ http }) => http.status));
   return cases.filter((testCase) => {
     if (!failed(testCase)) return false;
     const exchange = decisiveExchange(view, testCase);
-    return exchange === undefined ? statuses.has(count(testCase, 'status')) : isProxys(exchange);
+    return exchange === undefined ? statuses.has(count(testCase, 'status')) : isProxyError(exchange);
   });
 }
 
-const failedFor = (view: RunView, node: string): readonly JudgedCase[] =>
-  restingOn(view, exchangesWith(view, node).filter(isProxys), directCasesOn(view, node));
+const proxyFailuresOn = (view: RunView, node: string): readonly JudgedCase[] =>
+  casesFailedBy(view, exchangesWith(view, node).filter(isProxyError), directCasesOn(view, node));
 
-/** The paths that proxies keep from every caller on purpose, while chats reach every node; none where they make any other error. */
+/** Returns the paths that proxies block on purpose while chats reach every node. The list is empty if the proxies cause any other error. */
 function closedPaths(view: RunView, nodes: readonly string[]): readonly string[] {
   const isChat = ({ request }: Responded): boolean => request.path.endsWith('/chat/completions');
   // A node that rejects a large body unread closes the connection, and the proxy says 502.
   const all = nodes.flatMap((node) => exchangesWith(view, node)).filter(({ request }) => request.bodyBytes === undefined);
-  const paths = [...groupedBy(all, ({ request }) => request.path)].filter(([, own]) => own.some(isProxys));
-  const isOnPurpose = paths.every(([, own]) => areClosedInFront(own) && !own.some(isChat));
+  const paths = [...groupedBy(all, ({ request }) => request.path)].filter(([, exchanges]) => exchanges.some(isProxyError));
+  const isOnPurpose = paths.every(([, exchanges]) => areClosedInFront(exchanges) && !exchanges.some(isChat));
   return isOnPurpose && all.some(isChat) && !directChats(view).some((one) => failedWith(one, 'no-answer'))
     ? unique(paths.map(([path]) => pathRoot(path)))
     : [];
@@ -57,10 +57,10 @@ function refinementFor(errorsByProxy: readonly (readonly Responded[])[]): 'succe
   return responses.some(({ quotation = '' }) => CLIENT_CERTIFICATE_ERROR.test(quotation)) ? 'client-certificate' : undefined;
 }
 
-/** One finding where every node has such errors: a firewall or proxy that they share, or one that blocks this machine. */
+/** Makes one claim for proxy errors on every node. The cause is a shared firewall or proxy, or one that blocks this machine. */
 function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
   const responses = [...nodes, 'balancer'].flatMap((place) => exchangesWith(view, place));
-  const errors = responses.filter(isProxys);
+  const errors = responses.filter(isProxyError);
   const closed = closedPaths(view, nodes);
   const refinement = refinementFor([errors]);
   return makeClaim('node-proxy', {
@@ -71,7 +71,7 @@ function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
     suspects: [closed.length === 0 ? everything : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${inTheirWords(errors)}`],
     explains: [
-      ...restingOn(view, errors, view.cells),
+      ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlocked),
       ...withoutPeers(view),
       ...responsesFallTo(view, nodes),
@@ -80,31 +80,31 @@ function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
   });
 }
 
-const nameOf = ({ request: { method, path, bearer }, http }: Responded): string => JSON.stringify([method, path, bearer, http.status]);
+const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Responded): string => JSON.stringify([method, path, bearer, http.status]);
 
-/** Whether other nodes return the same statuses to the same requests: then only the pages are the proxy's. */
+/** True if other nodes return the same statuses to the same requests. The proxy then only replaces the error pages. */
 function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
   const others = nodesOf(view).filter((node) => !nodes.includes(node));
-  const known = new Set(others.flatMap((node) => exchangesWith(view, node).map(nameOf)));
-  return nodes.every((node) => exchangesWith(view, node).every((one) => !isProxys(one) || known.has(nameOf(one))));
+  const known = new Set(others.flatMap((node) => exchangesWith(view, node).map(requestAndStatusKey)));
+  return nodes.every((node) => exchangesWith(view, node).every((one) => !isProxyError(one) || known.has(requestAndStatusKey(one))));
 }
 
-/** Errors that a proxy in front of some or all nodes made itself. */
+/** Proposes a finding for errors that a proxy in front of some or all nodes generates. */
 export const nodeProxy: Rule = {
   id: 'node-proxy',
   propose(view): readonly Claim[] {
     const all = nodesOf(view);
-    if (all.length > 1 && all.every((node) => failedFor(view, node).length > 0)) return [errorsOfEveryNode(view, all)];
-    const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && failedFor(view, node).length > 0);
+    if (all.length > 1 && all.every((node) => proxyFailuresOn(view, node).length > 0)) return [errorsOfEveryNode(view, all)];
+    const nodes = all.filter((node) => directCasesOn(view, node).some(passed) && proxyFailuresOn(view, node).length > 0);
     if (nodes.length === 0) return [];
-    const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxys)));
+    const refinement = refinementFor(nodes.map((node) => exchangesWith(view, node).filter(isProxyError)));
     return [
       makeClaim('node-proxy', {
         finding: { id: 'node-proxy-returns-errors', variant: replacesOnlyPages(view, nodes) ? 'replaces-pages' : undefined, refinement },
         suspects: nodes.map(nodeSuspect),
         facts: nodes.flatMap((node) => {
           const responses = exchangesWith(view, node);
-          const errors = responses.filter(isProxys);
+          const errors = responses.filter(isProxyError);
           return [
             `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${inTheirWords(errors)}`,
             ...scopeFacts(scopeOfErrors(errors, responses)),
@@ -112,7 +112,7 @@ export const nodeProxy: Rule = {
         }),
         explains: [
           ...nodes.flatMap((node) => [
-            ...failedFor(view, node),
+            ...proxyFailuresOn(view, node),
             ...directCasesOn(view, node).filter(isBlocked),
             ...throughBalancer(view, node, (testCase) => failedWith(testCase, 'gateway-error')),
           ]),

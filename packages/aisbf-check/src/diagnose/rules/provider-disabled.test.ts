@@ -29,8 +29,8 @@ function claimsOf(firstMs: number, secondMs: number) {
   return rule.propose(diagnosedRerun({ checks: checksNamed('route-matrix'), edits }).view).map(({ finding }) => finding.culprits);
 }
 
-describe('a provider that rests on one node, and fails through another', () => {
-  it('is disabled there where a third completes over it before and after', () => {
+describe('a provider that is disabled on one node, and fails through another', () => {
+  it('is reported there if a third node completes chats before and after', () => {
     expect(claimsOf(10, 90)).toEqual([
       [
         { factor: 'node', level: cooling },
@@ -42,7 +42,7 @@ describe('a provider that rests on one node, and fails through another', () => {
   it.each([
     ['before only', 10, 20],
     ['after only', 80, 90],
-  ])('may rest on all nodes because it failed, where a third completes %s', (_, firstMs, secondMs) => {
+  ])('may be in a shared cooldown if a third node completes chats %s', (_, firstMs, secondMs) => {
     expect(claimsOf(firstMs, secondMs)).toEqual([]);
   });
 });

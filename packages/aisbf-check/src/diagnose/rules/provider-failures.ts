@@ -14,7 +14,7 @@ import { makeClaim } from '../make-claim.js';
 import { routesOver } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 
-/** What a provider does wrong, by the codes that its failures have. */
+/** A provider gets the first of these findings that covers the result codes of all its failures. */
 const FINDINGS_BY_CODES = [
   { id: 'provider-rate-limits', codes: ['rate-limited'] },
   { id: 'provider-malformed-responses', codes: ['garbage', 'unexpected-content'] },
@@ -26,12 +26,12 @@ const idFor = (codes: readonly string[]): (typeof FINDINGS_BY_CODES)[number]['id
   FINDINGS_BY_CODES.find((one) => codes.length > 0 && codes.every((code) => one.codes.some((listed) => listed === code)))?.id ??
   'provider-down';
 
-/** How the calls to one provider, or to several, have failed. */
+/** Returns the failed calls to a group of providers, and classifies their failure. */
 function failureOf(view: RunView, group: readonly Standing[]) {
   const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
   const status = commonStatusOf(calls);
   const errorClass = prevailingClass(calls)?.id;
-  // A connection that fails is what a provider usually does when it fails, so a title need not name it.
+  // A failed connection is the usual failure of a provider, so the title does not name it.
   const className = errorClass === undefined || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
   const kind = {
     id: idFor(group.flatMap(({ codes }) => codes)),
@@ -91,7 +91,7 @@ const listFact = (label: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [`${label}: ${items.join(', ')}`];
 
 /**
- * The claim for providers that complete through no node.
+ * Builds the claim (a proposed finding) for a group of providers that complete no chat through any node.
  *
  * @param broken all providers that complete through no node
  */
@@ -136,12 +136,12 @@ export function failingProviders(view: RunView, group: readonly Standing[], brok
 export function groupsByCause(view: RunView, down: readonly Standing[], all: readonly Standing[]): readonly (readonly Standing[])[] {
   const isUsers = ({ provider }: Standing): boolean => isUsersProvider(view, provider);
   const working = all.filter((standing) => standing.working.length > 0);
-  const haveOneCause = (kin: readonly Standing[]): boolean => {
-    const kinds = kin.map((standing) => failureOf(view, [standing]).kind);
+  const haveOneCause = (providers: readonly Standing[]): boolean => {
+    const kinds = providers.map((standing) => failureOf(view, [standing]).kind);
     return kinds.every(isError) && unique(kinds.map((kind) => JSON.stringify(kind))).length === 1;
   };
   if (working.length === 0) return down.map((standing) => [standing]);
-  const kin = down.filter((standing) => !working.some((other) => isUsers(other) === isUsers(standing)));
-  const common = kin.length > 1 && haveOneCause(kin) ? kin : [];
+  const withoutWorkingPeer = down.filter((standing) => !working.some((other) => isUsers(other) === isUsers(standing)));
+  const common = withoutWorkingPeer.length > 1 && haveOneCause(withoutWorkingPeer) ? withoutWorkingPeer : [];
   return [...(common.length > 0 ? [common] : []), ...down.filter((standing) => !common.includes(standing)).map((standing) => [standing])];
 }

@@ -15,13 +15,13 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-/** A provider says so itself; a proxy on one node's link to it does not. */
+/** Only a provider sends these words. A proxy between one node and the provider does not. */
 const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
   unique(calls.flatMap(({ request, http }) => request.factors.node ?? http?.servedBy?.node ?? []));
 
-/** Nodes whose rotations completed only after a member failed, where all members but this one never failed directly. */
+/** Returns the nodes on which a rotation failed over, where this provider is the only member that may have caused it. */
 const failedOverOn = (view: RunView, provider: string): readonly string[] =>
   nodesOf(view).filter((node) =>
     exchangesWith(view, node).some(
@@ -32,19 +32,19 @@ const failedOverOn = (view: RunView, provider: string): readonly string[] =>
     ),
   );
 
-/** Later completions through other nodes that speak for the provider. Its own error status takes more than a connection that failed. */
-const CONTROLS = { afterStatus: 12, afterNoReply: 3 } as const;
+/** The number of later completions through other nodes that clear the provider. An error status needs more than a failed connection. */
+const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
 
-/** A call that hung is the provider's only where the node left nothing else without a response. */
+/** True if all unanswered requests of the call's node may have gone to this provider. Only then does a hanging call count against it. */
 const hangsAlone = (view: RunView, call: Exchange, provider: string): boolean =>
   (seriesAt(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
 
-/** The OpenAI client in a node waits at least so long before it tries again (docs/internals/aisbf 8). */
+/** The OpenAI client in a node waits at least this long before a retry (docs/internals/aisbf 8). */
 const BACKOFF_MS = 350;
 
-/** A node retries a plain call by itself, and no stream. Where a stream failed, late completions may hide the same failure. */
+/** A node retries plain calls, but not streams. So if a stream failed, slow completions may hide the same failure behind a retry. */
 function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
   const times = later.flatMap(({ request, tookMs }) => (request.chat?.variant?.startsWith('control') ? tookMs : []));
   return failure.request.chat?.stream === true && times.filter((ms) => ms >= Math.min(...times) + BACKOFF_MS).length > 1;
@@ -62,7 +62,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const isMixed = failing.some((node) => nodesIn(completed).includes(node));
   const hasReplied = failures.every((one) => providerStatusOf(one) >= 500 || providerStatusOf(one) === 429);
   const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
-  // One sign alone fits a node's own link or key as well, and a named cause does not come and go.
+  // A single sign also fits a fault in one node's link or key. A known cause, such as a rejected key, is not intermittent.
   const isSure = [failing.length > 1, isMixed, hasReplied, isOverloaded].filter(Boolean).length >= 2;
   if (!(isSure || isMixed) || causeIn(failures) !== undefined) return [];
   const explains = overProvider(view, provider).filter(
@@ -74,10 +74,10 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   );
   const isOnce = failures.length === 1 && failing.length === 1 && explains.filter(failed).length <= 1;
   const later = completed.filter((call) => call.fromMs > first.fromMs && !failing.includes(nodesIn([call])[0] ?? ''));
-  const areControls = later.length >= CONTROLS[hasReplied ? 'afterStatus' : 'afterNoReply'] && !mayBeRetried(first, later);
-  const [node] = failing.length === 1 && !isOverloaded && areControls ? failing : [];
-  const alone: readonly Suspect[] = [{ factor: 'provider', level: provider }];
-  const link = [...failing.map(nodeSuspect), ...alone];
+  const isProviderCleared = later.length >= MIN_LATER_COMPLETIONS[hasReplied ? 'afterStatus' : 'afterNoReply'] && !mayBeRetried(first, later);
+  const [node] = failing.length === 1 && !isOverloaded && isProviderCleared ? failing : [];
+  const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
+  const link = [...failing.map(nodeSuspect), ...providerOnly];
   const variant = isOnce ? 'once' : series && shownBy(series)?.pattern === 'stopped' ? 'stopped' : undefined;
   return [
     makeClaim('provider-intermittent', {
@@ -86,7 +86,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
           ? { id: 'provider-intermittent', variant }
           : { id: 'provider-intermittent', variant: isOnce ? 'once-on-a-link' : 'link', values: { node, provider } },
       isHarmless: routesGoOn(view, provider, new Set()),
-      suspects: node === undefined ? alone : link,
+      suspects: node === undefined ? providerOnly : link,
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${first.lost ?? first.reading.meaning.detail}"`,
         `${provider} failed through ${failing.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
@@ -96,13 +96,13 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       ],
       next: probeChat(view, first.request),
       explains,
-      ...(isSure && node === undefined ? {} : { attribution: 'ambiguous', rivals: [node === undefined ? link : alone] }),
+      ...(isSure && node === undefined ? {} : { attribution: 'ambiguous', rivals: [node === undefined ? link : providerOnly] }),
       comparedWith: 'same-checks',
     }),
   ];
 }
 
-/** A provider that fails some calls. A node gets no more calls to it after one failure, so that failure alone says nothing against the node. */
+/** Proposes a finding for a provider that fails some calls. The run stops calling it through a node after 1 failure, so that failure alone does not blame the node. */
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose: (view) =>

@@ -16,7 +16,7 @@ function claimFor(view: RunView, { provider, cooling }: Standing, broken: Readon
   if (first === undefined) return [];
   const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
   const routes = routesNaming(view, provider);
-  // It is off on every node: a rotation that completes on one was skipped on another for a different member.
+  // The provider is disabled on every node. So if a rotation completes on one node, another member caused its skip on a different node.
   const cells = overProvider(view, provider).filter(
     (cell) => !(text(cell, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, cell).some(passed)),
   );
@@ -36,7 +36,7 @@ function claimFor(view: RunView, { provider, cooling }: Standing, broken: Readon
   ];
 }
 
-/** A provider that every node refuses to call, and that no request of this run put into cooldown. */
+/** Proposes a finding for a provider that every node refuses to call, although no request of this run put it into cooldown. */
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {

@@ -12,41 +12,42 @@ import { failingProviders, groupsByCause } from './provider-failures.js';
 
 const codeList = (codes: readonly string[]): string => unique(codes).join(', ');
 
-/** Where it is out of reach for a node as well, that node's test cases are not for its price. */
+/** Limits the claim to the test cases that exceeded a cost limit. If a node also cannot reach the provider, the price does not explain that. */
 function overpricedClaim(view: RunView, claim: Claim): Claim {
   const overpriced = new Set(view.cells.filter((testCase) => failedWith(testCase, 'too-expensive')).map(({ id }) => id));
   return { ...claim, explains: claim.explains.filter((id) => overpriced.has(id)) };
 }
 
-/** Plain chats over it complete, its streams through no node. */
-function streamClaim(view: RunView, one: Standing): Claim {
+/** Builds the claim for a provider whose plain chats complete, but whose streams fail through every probed node. */
+function streamClaim(view: RunView, standing: Standing): Claim {
   return makeClaim('provider', {
     finding: { id: 'provider-malformed-responses', variant: 'streams' },
-    suspects: [providerSuspect(one.provider)],
+    suspects: [providerSuspect(standing.provider)],
     facts: [
-      `streams of ${one.provider} fail through ${plural(one.failing.length, 'node')} and complete through none (${codeList(one.codes)}); its plain chats complete`,
+      `streams of ${standing.provider} fail through ${plural(standing.failing.length, 'node')} and complete through none (${codeList(standing.codes)}); its plain chats complete`,
     ],
-    explains: overProvider(view, one.provider),
+    explains: overProvider(view, standing.provider),
   });
 }
 
-function pairClaim(view: RunView, one: Standing, node: string): Claim {
+/** Builds the claim for a provider that fails through this node and completes through others. */
+function linkClaim(view: RunView, standing: Standing, node: string): Claim {
   return makeClaim('provider', {
     finding: {
       id: 'node-cannot-reach-provider',
-      variant: one.codes.every((code) => code === 'too-slow') ? 'slow' : undefined,
-      values: { node, provider: one.provider },
+      variant: standing.codes.every((code) => code === 'too-slow') ? 'slow' : undefined,
+      values: { node, provider: standing.provider },
     },
-    suspects: [nodeSuspect(node), providerSuspect(one.provider)],
+    suspects: [nodeSuspect(node), providerSuspect(standing.provider)],
     facts: [
-      `${one.provider} fails through ${node} (${codeList(one.codes)}) and completes through ${one.working.join(', ')}`,
-      ...errorsInTheirWords(view, overProvider(view, one.provider, node).filter(failed)),
+      `${standing.provider} fails through ${node} (${codeList(standing.codes)}) and completes through ${standing.working.join(', ')}`,
+      ...errorsInTheirWords(view, overProvider(view, standing.provider, node).filter(failed)),
     ],
-    explains: overProvider(view, one.provider, node),
+    explains: overProvider(view, standing.provider, node),
   });
 }
 
-/** Providers that fail whichever node asks, and those that one node alone does not reach. A cooldown by itself blames nobody. */
+/** Proposes findings for providers that fail through every node, or through some nodes only. A cooldown alone blames no component. */
 export const provider: Rule = {
   id: 'provider',
   propose(view) {
@@ -55,14 +56,14 @@ export const provider: Rule = {
     const all = standings(reaching);
     const down = all.filter((one) => one.failing.length > 0 && one.working.length === 0);
     const broken = new Set(all.filter(({ working }) => working.length === 0).map((one) => one.provider));
-    const pairs = all.filter((one) => one.failing.length > 0 && one.working.length > 0);
+    const partlyFailing = all.filter((one) => one.failing.length > 0 && one.working.length > 0);
     const streams = standings(streamControlsOf(view).filter((control) => !broken.has(control.provider)));
     return [
       ...streams.filter((one) => one.failing.length > 0 && one.working.length === 0).map((one) => streamClaim(view, one)),
       ...groupsByCause(view, down, all).map((group) => failingProviders(view, group, broken)),
       ...standings(overpriced).map((one) => overpricedClaim(view, failingProviders(view, [one], broken))),
-      ...pairs.flatMap((one) =>
-        one.failing.filter((node) => !isOwnError(view, node, one.provider)).map((node) => pairClaim(view, one, node)),
+      ...partlyFailing.flatMap((one) =>
+        one.failing.filter((node) => !isOwnError(view, node, one.provider)).map((node) => linkClaim(view, one, node)),
       ),
     ];
   },

@@ -24,7 +24,7 @@ import { unknownMembers } from './unknown-members.js';
 import { unmetExpectations } from './unmet-expectations.js';
 import { unreachable } from './unreachable.js';
 
-/** Every rule, in the order in which equals are preferred. */
+/** All rules of the diagnosis. Each proposes findings for a run; of two equally good proposals, that of the earlier rule wins. */
 export const allRules: readonly Rule[] = [
   missingRole,
   unmetExpectations,

@@ -9,7 +9,7 @@ import { unreachableNodes } from '../facts/node-states.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-/** The release of a node in words, where that is older than every supported one. */
+/** Returns the release that a node reports, if it is older than every supported release. Otherwise the list is empty. */
 function oldReleaseOf(view: RunView, node: string): readonly string[] {
   return exchangesWith(view, node).flatMap(({ request, http }) => {
     if (request.path !== view.ctx.contract.endpoints.version.path) return [];
@@ -19,13 +19,13 @@ function oldReleaseOf(view: RunView, node: string): readonly string[] {
   });
 }
 
-/** What the contract expects, and an older release does not have yet: a path, a table, a column. */
+/** True if the test case failed because a path, table or column is missing, as it would be in an older release. */
 function needsLaterRelease(testCase: JudgedCase): boolean {
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
   return failedWith(testCase, 'schema-incomplete') || (hasCode(testCase, 'query-failed') && saysMissing(text(testCase, 'message')));
 }
 
-/** Every node that responds is older than the oldest recorded release. */
+/** Proposes a finding if every responding node runs a release that is older than the oldest supported one. */
 export const releaseTooOld: Rule = {
   id: 'release-too-old',
   propose(view) {

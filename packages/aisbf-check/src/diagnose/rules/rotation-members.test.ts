@@ -54,7 +54,7 @@ const titleFor = (finding: NamedFinding, ...providers: readonly string[]): strin
 const claims = (edits: readonly Edit[]) => rotationMembers.propose(diagnosedRerun({ checks: checksNamed('route-matrix'), edits }).view);
 
 describe('a rotation that lists the members which failed', () => {
-  it('names the provider, with the one node that tried it as alternative, and explains what was spared', () => {
+  it('names the provider, with the one node that tried it as alternative, and explains the skipped chats', () => {
     const [claim, more] = claims([exhausted(one, rotation, ['fox']), spared(two, rotation), spared(three, rotation)]);
     expect(more).toBeUndefined();
     expect(claim?.finding).toMatchObject({
@@ -83,7 +83,7 @@ describe('a rotation that lists the members which failed', () => {
     expect(claim?.finding.title).toBe(titleFor({ id: 'provider-down', variant: 'named-by-one-node', values: { node: one } }, 'fox', 'owl'));
   });
 
-  it('counts a cooldown for no failure, and explains it by the failure that it comes from', () => {
+  it('treats a cooldown as an effect of the failure that started it', () => {
     expect(claims([inCooldown(one, rotation, ['fox'])])).toEqual([]);
     const [claim] = claims([exhausted(one, rotation, ['fox']), inCooldown(two, another, ['fox'])]);
     expect(claim?.finding.attribution).toBe('aliased');
@@ -104,7 +104,7 @@ describe('a rotation that lists the members which failed', () => {
     expect(claims([exhausted(one, rotation, ['fox']), served])).toEqual([]);
   });
 
-  it('leaves providers that were probed by themselves to what those probes say', () => {
+  it('ignores providers that were probed directly', () => {
     // No completion names beta, so only its probes speak for it.
     expect(claims([exhausted(one, rotation, ['beta'])])).toEqual([]);
   });

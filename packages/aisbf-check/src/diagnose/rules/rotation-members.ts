@@ -10,8 +10,8 @@ import type { Claim, Rule } from '../rule.js';
 const names = (all: readonly string[]): string => all.join(', ');
 const membersOf = (testCase: JudgedCase): readonly string[] => texts(testCase, 'failedProviders');
 
-/** Chats over rotations of which nothing else is known: the response says which members failed, and none was probed by itself. */
-function exhausted(view: RunView): readonly JudgedCase[] {
+/** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
+function exhaustedRotations(view: RunView): readonly JudgedCase[] {
   const probed = new Set(controlsOf(view).map(({ provider }) => provider));
   return directChats(view).filter(
     (testCase) =>
@@ -21,7 +21,7 @@ function exhausted(view: RunView): readonly JudgedCase[] {
   );
 }
 
-/** The members that every one of them names; where there are none, all that any names. */
+/** Returns the members that every response names as failed. If there are none, it returns all members that any response names. */
 function suspectsOf(cases: readonly JudgedCase[]): readonly string[] {
   const all = unique(cases.flatMap(membersOf));
   const common = all.filter((member) => cases.every((testCase) => membersOf(testCase).includes(member)));
@@ -33,13 +33,13 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const routes = unique(cases.flatMap(({ cell }) => cell.route ?? []));
   const nodes = unique(cases.flatMap(({ cell }) => cell.node ?? []));
   const [node = ''] = nodes;
-  // In cooldown is what a failure leaves behind on all nodes; by itself it says nothing.
+  // One failure starts a cooldown on all nodes, so a cooldown is only an effect and no evidence.
   const cooling = directChats(view).filter((testCase) => {
     const skipped = texts(testCase, 'skippedProviders');
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
   const stopped = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
-  const spared = casesOf(view, 'route-matrix').filter((testCase) => stopped.includes(testCase.cell.route ?? '') && isBlocked(testCase));
+  const skippedChats = casesOf(view, 'route-matrix').filter((testCase) => stopped.includes(testCase.cell.route ?? '') && isBlocked(testCase));
   return makeClaim('rotation-members', {
     finding:
       nodes.length > 1
@@ -49,24 +49,24 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     facts: [
       `the responses of ${names(nodes)} to ${names(routes)} name ${names(suspects)} as failed, and no member that completed`,
       ...(cooling.length > 0 ? [`${names(unique(cooling.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
-      ...(spared.length > 0 ? [`${plural(spared.length, 'further chat')} over ${names(stopped)} skipped, to protect the providers`] : []),
+      ...(skippedChats.length > 0 ? [`${plural(skippedChats.length, 'further chat')} over ${names(stopped)} skipped, to protect the providers`] : []),
       ...unique(cases.flatMap((testCase) => text(testCase, 'lastError') ?? [])).map(
         (words) => `last error that the node reported: ${words}`,
       ),
     ],
-    explains: [...cases, ...cooling, ...spared],
+    explains: [...cases, ...cooling, ...skippedChats],
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
   });
 }
 
-/** Providers that only the response of a rotation names: its members are not declared, so none of them was probed by itself. */
+/** Proposes a finding for providers that only a rotation's error response names. They are not declared, so none was probed directly. */
 export const rotationMembers: Rule = {
   id: 'rotation-members',
   propose(view) {
-    const cases = exhausted(view);
-    const works = new Set(
+    const cases = exhaustedRotations(view);
+    const workingProviders = new Set(
       view.cells.flatMap((testCase) => (testCase.verdict.status === 'pass' ? (text(testCase, 'servedProvider') ?? []) : [])),
     );
-    return cases.length === 0 || suspectsOf(cases).some((provider) => works.has(provider)) ? [] : [claimFor(view, cases)];
+    return cases.length === 0 || suspectsOf(cases).some((provider) => workingProviders.has(provider)) ? [] : [claimFor(view, cases)];
   },
 };

@@ -14,23 +14,23 @@ const findingFor = ({ index, of }: Shard, count: number): NamedFinding => {
 };
 
 /**
- * What one shard of a run can say: that something in it fails. Whether a node, a provider or everything is the cause shows in comparison with the test
- * cases of the other shards.
+ * Diagnoses one shard of a run. It reports only that tests fail, because finding the cause takes a comparison with the test cases of the
+ * other shards.
  */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
-  const red = view.cells.filter(failed);
-  if (red.length === 0) return { findings: [], explained: new Set(), causes: [] };
-  const codes = unique(red.map(({ verdict }) => verdict.code));
+  const failures = view.cells.filter(failed);
+  if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
+  const codes = unique(failures.map(({ verdict }) => verdict.code));
   const finding: Finding = {
-    ...describeFinding(findingFor(shard, red.length), []),
+    ...describeFinding(findingFor(shard, failures.length), []),
     culprits: [],
     evidence: {
-      inside: { failed: red.length, of: view.cells.length },
+      inside: { failed: failures.length, of: view.cells.length },
       outside: { failed: 0, of: 0 },
-      facts: [codes.map((code) => `${red.filter(({ verdict }) => verdict.code === code).length} x ${code}`).join(', ')],
+      facts: [codes.map((code) => `${failures.filter(({ verdict }) => verdict.code === code).length} x ${code}`).join(', ')],
     },
     next: 'aisbf-check merge RECORD...',
-    checks: unique(red.map(({ cell }) => cell.check)),
+    checks: unique(failures.map(({ cell }) => cell.check)),
     attribution: 'unattributed',
     rivals: [],
     waived: null,

@@ -6,13 +6,13 @@ import { everything } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-/** Fewer requests without a response may all be of one outage that had not ended yet. */
-const ENOUGH = 20;
-/** Requests are under way at the same time, so the last responses and the first losses overlap by so much. */
+/** Fewer unanswered requests may all belong to one short outage that had not ended yet. */
+const MIN_UNANSWERED_REQUESTS = 20;
+/** Requests run concurrently, so the last responses and the first lost requests may overlap by this much. */
 const OVERLAP_MS = 1000;
 
 interface Silence {
-  /** Requests after the last one that got a response: none of them did. */
+  /** The requests that were sent after the last one that got a response. */
   readonly after: readonly Observation[];
   readonly sinceMs: number;
   readonly responses: number;
@@ -21,7 +21,7 @@ interface Silence {
 const nodesIn = (sent: readonly Observation[]): ReadonlySet<string> =>
   new Set(sent.flatMap(({ question: request }) => (request.kind === 'http' && request.to.kind === 'node' ? [request.to.id] : [])));
 
-/** Nodes and balancer responded, until from one moment on none of them did any more. */
+/** Returns the silence if the nodes and the balancer responded at first, and none of them did from some moment on. */
 function silenceOf(view: RunView): Silence | undefined {
   const sent = [...view.seen.all()].filter(
     ({ question: request, outcome }) =>
@@ -30,13 +30,13 @@ function silenceOf(view: RunView): Silence | undefined {
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
   const sinceMs = responses.reduce((last, { atMs }) => Math.max(last, atMs), 0);
   const after = sent.filter(({ atMs }) => atMs > sinceMs);
-  if (after.length < ENOUGH || sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS))
+  if (after.length < MIN_UNANSWERED_REQUESTS || sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS))
     return undefined;
-  const isOfAll = [responses, after].map(nodesIn).every((nodes) => nodesOf(view).every((node) => nodes.has(node)));
-  return isOfAll ? { after, sinceMs, responses: responses.length } : undefined;
+  const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => nodesOf(view).every((node) => nodes.has(node)));
+  return coversEveryNode ? { after, sinceMs, responses: responses.length } : undefined;
 }
 
-/** Whether a store still responded: then it is not the network of this machine as a whole. */
+/** Returns the stores that still responded after that moment. Any such response shows that this machine's network works. */
 const storesAfter = (view: RunView, sinceMs: number): readonly string[] =>
   unique(
     [...view.seen.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
@@ -45,17 +45,17 @@ const storesAfter = (view: RunView, sinceMs: number): readonly string[] =>
     }),
   );
 
-/** All nodes at once stop responding, for good: to this machine, or to everybody. */
+/** Proposes a finding if all nodes stop responding at once and do not recover. They may have stopped for this machine only. */
 export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
-    // Released nodes respond to nobody while they wait for a store.
+    // Released nodes respond to no request while they wait for a store, so an unreachable store explains the silence.
     if (nodesOf(view).length < 2 || view.cells.some((testCase) => hasCode(testCase, 'store-unreachable'))) return [];
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { after, sinceMs, responses } = silence;
     const keys = new Set(after.map(({ question: request }) => request.key));
-    const follows = (testCase: JudgedCase): boolean =>
+    const isEffect = (testCase: JudgedCase): boolean =>
       failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
       isBlocked(testCase) ||
       (failed(testCase) && testCase.verdict.evidence.some((key) => keys.has(key)));
@@ -68,7 +68,7 @@ export const stoppedResponding: Rule = {
           `${plural(responses, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${after.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
-        explains: [...view.cells.filter(follows), ...withoutPeers(view)],
+        explains: [...view.cells.filter(isEffect), ...withoutPeers(view)],
         comparedWith: 'same-checks',
       }),
     ];

@@ -9,14 +9,14 @@ import type { Claim, Rule } from '../rule.js';
 /** A member may be another rotation or an autoselect. */
 const NESTED = ['rotation', 'rotations', 'autoselect', 'autoselections'];
 
-/** A rotation, its members that no node has, and whether those are all. */
-interface Broken {
+/** A rotation with members that no node has. `isEmpty` is true if it has no other member. */
+interface BrokenRotation {
   readonly rotation: string;
   readonly missing: readonly string[];
   readonly isEmpty: boolean;
 }
 
-function brokenRotations(view: RunView): readonly Broken[] {
+function brokenRotations(view: RunView): readonly BrokenRotation[] {
   const roots = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   if (roots.length === 0) return [];
   const known = new Set([...NESTED, ...roots.flatMap((ids) => Object.values(ids).flat())]);
@@ -29,13 +29,13 @@ function brokenRotations(view: RunView): readonly Broken[] {
 }
 
 /** A broken rotation with the declared routes that depend on it. */
-interface Affected extends Broken {
+interface Affected extends BrokenRotation {
   readonly routes: readonly string[];
   /** The routes that call the rotation itself, or else the autoselects over it. */
   readonly nearest: readonly string[];
 }
 
-function withRoutes(view: RunView, broken: Broken): Affected {
+function withRoutes(view: RunView, broken: BrokenRotation): Affected {
   const autoselects = nodeListings(view).map((listings) => listings.autoselects);
   const routesWith = (kind: ConfigItem['kind'], has: (id: string) => boolean): readonly string[] =>
     declaredItems(view).flatMap(({ route, item }) => (item.kind === kind && has(item.id) ? route : []));
@@ -84,7 +84,7 @@ function claimFor(view: RunView, group: readonly Affected[]): Claim {
   return { ...claim, standsAlone: true };
 }
 
-/** Rotations of declared routes that name a provider that no node has. The listings show it, without a chat. */
+/** Proposes findings for rotations of declared routes that name a provider which no node has. The nodes' listings show this without a chat. */
 export const unknownMembers: Rule = {
   id: 'unknown-members',
   propose(view) {

@@ -23,44 +23,45 @@ import { everything, nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-const classesOn = (view: RunView, node: string): string =>
+/** Lists the classes of the network errors that direct probes of the node got, such as `dns` or `tls`. */
+const errorClassesOn = (view: RunView, node: string): string =>
   unique(directCasesOn(view, node).flatMap((testCase) => text(testCase, 'class') ?? [])).join(', ');
 
-const died = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
+const failedWithoutNode = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
-/** Through the balancer a dead node shows as a gateway's own failure, whatever the header says of it. */
+/** Returns the test cases through the balancer that a dead node explains. They show as gateway errors, whichever upstream the header names. */
 const balancerCases = (view: RunView, node: string): readonly JudgedCase[] => [
-  ...throughBalancer(view, node, (testCase) => died(testCase) || likeItsTwinOn(view, node)(testCase)),
+  ...throughBalancer(view, node, (testCase) => failedWithoutNode(testCase) || likeItsTwinOn(view, node)(testCase)),
   ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servedNode(testCase) === node && failed(testCase)),
 ];
 
-/** Whether a request through the balancer came back in order from that node. That it sends requests there tells nothing: it may get none back. */
+/** True if the node served a request through the balancer. That the balancer sends requests to it proves nothing, because all may fail. */
 function isServedThroughBalancer(view: RunView, node: string): boolean {
   const share = balancerShare(view, node);
   return share.of > share.failed;
 }
 
-/** Its name leads to no address, so nothing was sent to it at all. */
-const isUnknownName = (view: RunView, node: string): boolean => classesOn(view, node) === 'dns';
+/** True if the node's host name does not resolve, so no request was sent to it. */
+const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'dns';
 
-/** What OpenSSL says where the other side responds in plain text. */
-const PLAIN_TEXT = 'WRONG_VERSION_NUMBER';
+/** OpenSSL reports this error if the server responds in plain text. */
+const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
 
-/** Why the first request got no response, in the words of this machine's client. */
-function wordsOn(view: RunView, node: string): string {
+/** Returns the HTTP client's error message for the first request to the node that got no response. */
+function errorMessageOn(view: RunView, node: string): string {
   const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
   return httpExchanges(observations).find(({ lost }) => lost !== undefined)?.reading.words ?? '';
 }
 
-/** Whether something responds there, and not in TLS. */
-const speaksNoTls = (view: RunView, node: string): boolean => classesOn(view, node) === 'tls' && wordsOn(view, node).includes(PLAIN_TEXT);
+/** True if a server responds at the node's address, but without TLS. */
+const speaksNoTls = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
 
 /** A TLS alert says why the other side ended the handshake. */
-const tlsAlertOf = (view: RunView, node: string): string | undefined => / alert ([a-z]+(?: [a-z]+)*):/.exec(wordsOn(view, node))?.[1];
+const tlsAlertOf = (view: RunView, node: string): string | undefined => / alert ([a-z]+(?: [a-z]+)*):/.exec(errorMessageOn(view, node))?.[1];
 
 /** With TLS 1.3 the connection often closes before the alert is read. Then only the request for a certificate shows the reason. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
-  directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !classesOn(view, node).includes('timeout');
+  directCasesOn(view, node).some((testCase) => flag(testCase, 'asksForCertificate')) && !errorClassesOn(view, node).includes('timeout');
 
 function requiresClientCertificate(view: RunView, node: string): boolean {
   const alert = tlsAlertOf(view, node);
@@ -86,7 +87,7 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
   if (isUnknownName(view, node)) return 'no-address';
   if (speaksNoTls(view, node)) return 'no-tls';
   if (isServedThroughBalancer(view, node)) return 'only-from-here';
-  return classesOn(view, node)
+  return errorClassesOn(view, node)
     .split(', ')
     .every((name) => name === 'closed' || name === 'reset')
     ? 'hangs-up'
@@ -99,8 +100,8 @@ function isBalancerUnaffected(view: RunView): boolean {
   return traffic.some(passed) && !traffic.some(failed);
 }
 
-function aboutNode(view: RunView, node: string, silent: readonly string[]): Claim {
-  const only = nodesOf(view).length === 1;
+function claimForNode(view: RunView, node: string, silent: readonly string[]): Claim {
+  const isOnlyNode = nodesOf(view).length === 1;
   const isUnknown = isUnknownName(view, node);
   const variant = variantOf(view, node);
   const isUnconfirmed = variant !== 'no-tls' && variant !== 'only-from-here' && isBalancerUnaffected(view);
@@ -108,7 +109,7 @@ function aboutNode(view: RunView, node: string, silent: readonly string[]): Clai
     finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) ?? (isUnconfirmed ? 'unconfirmed' : undefined) },
     suspects: [nodeSuspect(node)],
     facts: [
-      `no request to ${node} got a response (${classesOn(view, node)})`,
+      `no request to ${node} got a response (${errorClassesOn(view, node)})`,
       ...tlsFacts(view, node),
       ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
@@ -117,23 +118,23 @@ function aboutNode(view: RunView, node: string, silent: readonly string[]): Clai
     ],
     next: isUnknown ? lookUp(view, node) : probeHealth(view, node),
     explains: [...failingOn(view, node), ...balancerCases(view, node), ...responsesFallTo(view, silent), ...readsFrom(view, [node])],
-    ...(only ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
+    ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[everything]] } : {}),
   });
 }
 
-function aboutAll(view: RunView, nodes: readonly string[]): Claim {
+function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
   const responses = responsesCase(view);
-  const throughIt = responses !== undefined && passed(responses);
+  const balancerResponds = responses !== undefined && passed(responses);
   const [first = ''] = nodes;
   const variant = nodes.every((node) => speaksNoTls(view, node)) ? 'no-tls' : undefined;
   return makeClaim('unreachable', {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, first) ? 'client-certificate' : undefined },
     suspects: [everything],
     facts: [
-      `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => classesOn(view, node))).join('; ')})`,
+      `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => errorClassesOn(view, node))).join('; ')})`,
       ...tlsFacts(view, first),
       ...(variant === undefined
-        ? [throughIt ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
+        ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']
         : []),
     ],
     next: probeHealth(view, first),
@@ -146,14 +147,14 @@ function aboutAll(view: RunView, nodes: readonly string[]): Claim {
   });
 }
 
-/** Nodes that give no answer at all; where none does, the cause is looked for between them and us. */
+/** Proposes a finding for each node that responds to no request. If no node responds, one finding points to the network in between. */
 export const unreachable: Rule = {
   id: 'unreachable',
   propose(view) {
     const nodes = nodesOf(view);
     const unreached = unreachableNodes(view);
     const silent = nodes.filter((node) => unreached.has(node));
-    if (silent.length > 1 && silent.length === nodes.length) return [aboutAll(view, nodes)];
-    return silent.map((node) => aboutNode(view, node, silent));
+    if (silent.length > 1 && silent.length === nodes.length) return [claimForAllNodes(view, nodes)];
+    return silent.map((node) => claimForNode(view, node, silent));
   },
 };

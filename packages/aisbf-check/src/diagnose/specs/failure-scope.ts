@@ -32,7 +32,7 @@ function nodeInEveryPair(failures: readonly JudgedCase[]): string | undefined {
   return common.length === 1 ? common[0] : undefined;
 }
 
-/** Returns the nodes that the failures follow, if the failed step passed on another node. */
+/** Returns the nodes with which the failures correlate, if the failed step passed on another node. */
 function separatingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
   const common = nodeInEveryPair(failures);
   const nodes = common === undefined ? unique(failures.flatMap(failingNodes)) : [common];
@@ -105,7 +105,7 @@ function splitByDepth(failures: readonly JudgedCase[], passes: readonly JudgedCa
 }
 
 /**
- * Groups the failures of a spec by what they follow.
+ * Groups the failures of a user's spec by the component with which they correlate: a node, a provider, an identity or the balancer.
  * @param tests all tests of the spec
  */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {

@@ -27,9 +27,9 @@ const namesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(f
 
 /** Each failed line of a spec file gets one fact, with the first response as its example. */
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
-  const placeOf = (testCase: JudgedCase): string => `${text(testCase, 'file')}:${count(testCase, 'line')}`;
-  const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${placeOf(testCase)} ${testCase.verdict.code}`);
-  const facts = unique(examples.map((testCase) => `${placeOf(testCase)}: ${testCase.verdict.reason}`));
+  const locationOf = (testCase: JudgedCase): string => `${text(testCase, 'file')}:${count(testCase, 'line')}`;
+  const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${locationOf(testCase)} ${testCase.verdict.code}`);
+  const facts = unique(examples.map((testCase) => `${locationOf(testCase)}: ${testCase.verdict.reason}`));
   return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `and ${facts.length - MAX_FACTS} more`];
 }
 
@@ -65,7 +65,10 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
 const groupOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : suspectsName(scope.suspects);
 
-/** Returns a claim for each component that unexplained failures of specs follow, and one for each spec whose failures follow none. */
+/**
+ * Returns claims (proposed findings) for the failures of the user's specs that no built-in rule explains. There is one claim for each
+ * component with which failures correlate, and one for each spec whose failures correlate with none.
+ */
 export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
     const failures = tests.filter((testCase) => failed(testCase) && !explained.has(testCase.id));
@@ -73,7 +76,7 @@ export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): r
   });
   return [...groupedBy(scoped, groupOf).values()].map((group) => {
     const scopes = group.flatMap(({ scope }) => scope ?? []);
-    // A wrong response says more about a node than an answer that may vary.
+    // A wrong response says more about a node than a model's output, which may vary.
     const scope = scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
     return claimFor(
       view,

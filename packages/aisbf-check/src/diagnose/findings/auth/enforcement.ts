@@ -9,6 +9,9 @@ import type { Explanation, FindingDefinition } from '../definition.js';
 import { balancedChats, balancedReads, failuresOfNodes } from '../effects.js';
 import { areAllFailures } from '../match-queries.js';
 
+// Defines the findings for nodes that do not enforce authentication as declared.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
   listed(cases, ({ cell }) => (cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token'));
 

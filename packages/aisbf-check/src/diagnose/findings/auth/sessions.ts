@@ -4,6 +4,9 @@ import { fact, listed, nodeNames } from '../../describe/fact-text.js';
 import { everything } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
+// Defines the findings for nodes that do not accept each other's dashboard sessions.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
 
 const lacksMajority = (view: RunView): boolean =>
@@ -32,7 +35,7 @@ export const nodeOwnSessionSecret = {
     ],
   },
   variants: {
-    // Only the first nodes give sessions, so it may be unknown whether this one accepts its own.
+    // The run logs in on the first nodes only, so it may be unknown whether this one accepts its own.
     'own-untested': {
       when: (match) => !gaveSession(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',

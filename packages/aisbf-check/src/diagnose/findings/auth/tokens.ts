@@ -8,6 +8,9 @@ import { refusedUser } from '../../facts/other-database.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases } from '../effects.js';
 
+// Defines the findings for tokens and users that the nodes reject, or that differ from their declaration.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => refusedUser(view, testCase)),
   ...view.cells.filter((testCase) => (failedWith(testCase, 'login-failed') && !passesOnSomeNode(view, testCase)) || isBlocked(testCase)),

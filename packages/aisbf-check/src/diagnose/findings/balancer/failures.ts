@@ -29,6 +29,9 @@ import { blockedCases } from '../effects.js';
 import { resendChat } from '../next-commands.js';
 import { failingStreams, noUpstream, noUpstreamAfterWait } from './likely-causes.js';
 
+// Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTraffic(view).has(testCase));
 
 const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(passed);

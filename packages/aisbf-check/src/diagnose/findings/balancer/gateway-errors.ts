@@ -1,6 +1,9 @@
 import type { FindingDefinition } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, failingStreams, noUpstream, noUpstreamAfterWait, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
+// Defines the findings for errors that the balancer generates itself: gateway errors, rate limits and time-outs.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 const NO_UPSTREAM_TITLE = 'The balancer reports no available node for some requests';
 
 export const balancerReturnsErrors = {

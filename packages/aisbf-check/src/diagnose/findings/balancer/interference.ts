@@ -8,6 +8,9 @@ import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
+// Defines the findings for a balancer that changes, repeats or misdelivers requests and responses.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
 function misdelivery(testCase: JudgedCase): string | undefined {

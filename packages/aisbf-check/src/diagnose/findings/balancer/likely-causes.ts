@@ -1,6 +1,6 @@
 import type { PossibleCause, Variant } from '../definition.js';
 
-/** Causes that several findings about the balancer share. Through its address, a run cannot tell it from a proxy before or behind it. */
+/** Causes that several findings about the balancer share. A run cannot distinguish the balancer from a proxy in front of it or behind it. */
 
 export const PROXY_BEHIND_BALANCER: PossibleCause = {
   cause: 'a proxy between the balancer and the nodes does it',
@@ -33,7 +33,7 @@ const NO_UPSTREAM_CHECK =
 /** A balancer without a healthy node says so at once. */
 export const noUpstream: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
 
-/** An even wait before the error is a time limit: that of the queue, or that for connecting. */
+/** A constant delay before the error points to a time-out, either in the queue or while connecting. */
 export const noUpstreamAfterWait: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
 
 export const failingStreams = {

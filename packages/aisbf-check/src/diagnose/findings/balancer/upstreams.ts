@@ -9,6 +9,9 @@ import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHas } from '../match-queries.js';
 
+// Defines the findings for a balancer whose upstreams differ from the declared nodes, or that cannot reach one.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const upstreamNames = ({ failures }: Match): string | undefined => listed(failures, (testCase) => Object.keys(map(testCase, 'upstreams')));
 
 const probeEveryUpstream = ({ view }: Match): string => probeBalancer(view, 2 * nodesOf(view).length + 2);

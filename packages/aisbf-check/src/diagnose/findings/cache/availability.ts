@@ -10,6 +10,9 @@ import type { FindingDefinition, Wording } from '../definition.js';
 import { runRedisCli } from '../next-commands.js';
 import { isCacheMiss, isRedisHealth, redisFailsIn } from './redis-cases.js';
 
+// Defines the findings for a shared Redis that is unreachable or slow.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const UNREACHABLE_CAUSES: Wording['likely'] = [
   { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
   {

@@ -3,6 +3,9 @@ import { counted, distinctValues, fact, fromFailures, listed } from '../../descr
 import { scanKeys } from '../../describe/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
+// Defines the findings for cache keys that environments or users share by mistake.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => Object.keys(map(testCase, 'prefixes')));
 

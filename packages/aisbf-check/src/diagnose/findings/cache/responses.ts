@@ -10,6 +10,9 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { cacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
+// Defines the findings for nodes that do not use the shared response cache as declared.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const RESPONSE_PREFIX_CHECK =
   "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
 

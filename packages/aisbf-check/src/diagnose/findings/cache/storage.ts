@@ -7,6 +7,9 @@ import { someFailureHas } from '../match-queries.js';
 import { runRedisCli } from '../next-commands.js';
 import { isCacheMiss, redisFailsIn } from './redis-cases.js';
 
+// Defines the findings for a shared Redis that refuses writes or loses keys.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 /** Keys vanish too, because a full Redis evicts what it can, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),

@@ -11,6 +11,9 @@ import { blockedCases } from '../effects.js';
 import { runDoctor } from '../next-commands.js';
 import { isNodesAccountRejected, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
 
+// Defines the findings for accounts that MySQL or Redis rejects, or that lack a permission.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const EVERY_ACCOUNT_CHECK =
   'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
 

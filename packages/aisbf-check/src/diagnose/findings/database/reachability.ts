@@ -22,6 +22,9 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, cacheReads } from '../effects.js';
 import { runDoctor } from '../next-commands.js';
 
+// Defines the findings for a MySQL server that the nodes or this machine cannot reach.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
   // A login to the dashboard looks the account up among the users first.

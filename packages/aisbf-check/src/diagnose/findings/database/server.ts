@@ -22,6 +22,9 @@ import { blockedCases } from '../effects.js';
 import { areAllFailures, someFailureHas, someFailureIs } from '../match-queries.js';
 import { runMysql } from '../next-commands.js';
 
+// Defines the findings for a MySQL server that is slow, locked, read-only or out of connections.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isDatabaseState = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
 
 const isNodeDatabaseProof = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);

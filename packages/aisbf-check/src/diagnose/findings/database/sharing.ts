@@ -12,6 +12,9 @@ import { areAllFailures } from '../match-queries.js';
 import { runMysql } from '../next-commands.js';
 import { canShowDatabase, isNodesAccountRejected, missesSharedRow, nodesAccountProbes, unusedByEveryNode } from './unused-database.js';
 
+// Defines the findings for nodes that do not use the shared MySQL database.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const identifyServer = runMysql(
   'SELECT @@hostname, @@port, @@read_only, DATABASE()',
   "mysql.url, then with those of the node's aisbf.json",

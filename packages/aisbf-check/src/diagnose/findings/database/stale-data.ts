@@ -9,6 +9,9 @@ import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-ca
 import type { FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads } from '../effects.js';
 
+// Defines the findings for nodes that serve outdated data after a change in the database.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isRevocation = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'revocation') && dataIs(testCase, 'change', 'switched-off', 'deleted');
 

@@ -14,7 +14,10 @@ import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 import { runMysql } from '../next-commands.js';
 
-/** Sends a chat between two looks at the newest usage row. */
+// Defines the findings for MySQL tables that are unusable, lose rows or have the wrong schema.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
+/** Returns a command that reads the newest usage row before and after a chat. */
 function watchUsageRows({ view, failures }: Match): string | undefined {
   const node = listed(failures, 'faultyNode') ?? nodesOf(view)[0] ?? '';
   const chat = exchangesWith(view, node).find(

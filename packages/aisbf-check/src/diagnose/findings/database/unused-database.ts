@@ -5,7 +5,7 @@ import { everyUserUnknown, followsDatabase, refusedUser } from '../../facts/othe
 import { isAccessError } from '../../facts/store-errors.js';
 import type { Detection } from '../definition.js';
 
-/** What several definitions share about nodes that do not use the declared database. */
+/** Helpers for the finding definitions about nodes that do not use the declared database. */
 
 export const missesSharedRow = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written');

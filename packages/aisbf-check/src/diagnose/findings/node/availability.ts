@@ -13,6 +13,9 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
 import { someFailureHas } from '../match-queries.js';
 
+// Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
     cause: 'the process ends or restarts: out of memory, a failing liveness probe, a crash',
@@ -168,7 +171,7 @@ export const nodeDropsConnections = {
     stopped: {
       when: ({ view, failures }) => failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped'),
       title: '{suspect} stopped responding during the run',
-      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to nobody.',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
     },
     hangs: {
       when: ({ view, failures }) =>

@@ -9,6 +9,9 @@ import { balancedChats, balancedReads, cacheReads, failuresOfNodes } from '../ef
 import { areAllFailures } from '../match-queries.js';
 import { requestHealth } from '../next-commands.js';
 
+// Defines the findings for nodes with a different configuration, release or clock.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const NO_MAJORITY_CHECK =
   'Compare the configuration files of these nodes, or declare the right value (`consistency:` with `expect: equal`).';
 
@@ -92,12 +95,22 @@ export const nodeOtherVersion = {
 
 export const notAsDeclared = {
   id: 'not-as-declared',
-  title: 'No node has what the cluster file declares for {item}',
+  title: 'No node returns the declared {item}',
   severity: 'error',
   layer: 'node',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck: 'Compare the declared value or query of {item} with the response of one node.',
+  variants: {
+    'no-value': { title: 'No node returns a value for {item}' },
+    // These variants are for the specs under `consistency` in the cluster file.
+    'spec-value': { title: 'Spec "{item}": no node returns the declared value' },
+    'spec-rows': { title: 'Spec "{item}": no node returns the rows of its query' },
+    'spec-no-match': {
+      title: 'Spec "{item}": {projection} matches nothing in the response',
+      firstCheck: 'Compare `project` of the spec "{item}" with the response of one node. Either may be wrong.',
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const nodeOfAnotherEnvironment = {

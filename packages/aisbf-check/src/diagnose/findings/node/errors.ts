@@ -16,6 +16,9 @@ import { balancedReads, blockedCases, cacheReads, chatsFailingWithNodes, cooldow
 import { areAllFailures } from '../match-queries.js';
 import { requestHealth } from '../next-commands.js';
 
+// Defines the findings for nodes, or proxies in front of them, that return errors or wrong responses.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'node-health') && testCase.cell.part === undefined;
 
 /** True if something in front of the node made the response, while the node itself responds to other requests. */

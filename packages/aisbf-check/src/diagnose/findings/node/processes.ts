@@ -17,6 +17,9 @@ import { balancedChats, effectsOfLostRequests, servedByNodes } from '../effects.
 import { someFailureHas } from '../match-queries.js';
 import { runDoctor } from '../next-commands.js';
 
+// Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const processFacts = ({ failures }: Match): readonly string[] => atMost(5, reasonsOf(failures));
 
 const differsInErrors = (testCase: JudgedCase): boolean => dataIs(testCase, 'differsIn', 'errors');

@@ -1,6 +1,9 @@
 import type { FindingDefinition } from '../definition.js';
 import { callsToProvider, ENDPOINT_CHECK } from './wording.js';
 
+// Defines the findings for model providers that fail always or intermittently, or return malformed responses.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 const LINK_CHECK =
   'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
 

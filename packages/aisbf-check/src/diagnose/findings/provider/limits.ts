@@ -1,5 +1,8 @@
 import type { FindingDefinition } from '../definition.js';
 
+// Defines the findings for model providers that exceed a latency or cost limit.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const providerSlow = {
   id: 'provider-slow',
   title: 'Provider {suspect} responds too slowly on every node',
@@ -19,7 +22,7 @@ export const providerSlow = {
         several: 'Nodes stand still while they wait for {suspects}',
       },
       firstCheck:
-        'Give the routes over {suspects} a faster member, or let applications stream. A node serves nobody during a plain chat over such a provider.',
+        'Give the routes over {suspects} a faster member, or let applications stream. A node serves no other request during a plain chat over such a provider.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -1,5 +1,8 @@
 import type { FindingDefinition } from '../definition.js';
 
+// Defines the findings for model providers that fail, or are disabled, on one node only.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const nodeCannotReachProvider = {
   id: 'node-cannot-reach-provider',
   title: 'Provider {provider} fails through {node} only',

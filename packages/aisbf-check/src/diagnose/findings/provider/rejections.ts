@@ -1,6 +1,9 @@
 import type { FindingDefinition } from '../definition.js';
 import { callsToProvider } from './wording.js';
 
+// Defines the findings for model providers that reject calls, or that the nodes refuse to call.
+// The diagnosis chooses a finding and one of its `variants`, and fills in the {placeholders}. See FindingDefinition.
+
 export const providerRateLimits = {
   id: 'provider-rate-limits',
   title: {

@@ -7,12 +7,15 @@ import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-
 import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, effectsOfLostRequests, servedByNodes } from '../effects.js';
 
+// Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const NODE_LIMIT_CHECK =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
 
 const sizeFacts = ({ failures }: Match) => [
   fact`a request of ${firstValue(failures, 'refused')} bytes gets: ${firstValue(failures, 'response')}`,
-  fact`one of ${firstValue(failures, 'accepted')} bytes is read; ${listed(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
+  fact`one of ${firstValue(failures, 'accepted')} bytes is accepted; ${listed(failures, 'declared')} bytes are declared (entry.maxBodyBytes)`,
 ];
 
 const isRefusedWith =
@@ -198,8 +201,8 @@ export const responsesWithoutEnd = {
 export const nodeLongResponsesStall = {
   id: 'node-long-responses-stall',
   title: {
-    one: '{suspect}: responses above {bytes} bytes never arrive whole',
-    several: '{suspects}: responses above {bytes} bytes never arrive whole',
+    one: '{suspect}: responses above {bytes} bytes are truncated or lost',
+    several: '{suspects}: responses above {bytes} bytes are truncated or lost',
   },
   severity: 'error',
   layer: 'node',

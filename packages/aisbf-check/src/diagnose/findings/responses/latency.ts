@@ -26,6 +26,9 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { balancedChats, balancedReads, blockedCases, cacheReads, heldStreams, servedByNodes } from '../effects.js';
 import { someFailureHas } from '../match-queries.js';
 
+// Defines the findings for nodes and balancers that respond slowly or hang.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 /** A delay below this makes only a warning, unless a declared limit is exceeded too. */
 const MIN_ERROR_DELAY_MS = 1000;
 
@@ -302,7 +305,7 @@ export const nodeRequestsHang = {
         fact`${counted(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
       ],
       title: '{suspect} stopped responding during the run',
-      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to nobody.',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -9,6 +9,9 @@ import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-
 import type { FindingDefinition, Match } from '../definition.js';
 import { resendChat } from '../next-commands.js';
 
+// Defines the findings for streamed responses that are buffered or truncated.
+// `detect` says which failed test cases lead to a finding, and `variants` adapt it to special cases. See FindingDefinition.
+
 const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
@@ -21,7 +24,7 @@ const bufferedStream = (testCase: JudgedCase): string | undefined =>
 
 function truncatedStream(view: RunView, testCase: JudgedCase): string {
   const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
-  return `a stream ended after ${arrivalsMs.length} pieces and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, without its end`;
+  return `a stream ended after ${arrivalsMs.length} chunks and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
 }
 
 /** Describes the same stream from a node that completes it. */
@@ -29,7 +32,7 @@ function completeStream({ view, failures }: Match): readonly string[] {
   const controls = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(passed) ?? []);
   return atMost(
     1,
-    controls.map((control) => fact`from ${control.cell.node} ${listed(control, 'pieces')} pieces came, the last complete`),
+    controls.map((control) => fact`from ${control.cell.node} ${listed(control, 'pieces')} chunks arrived, and the stream was complete`),
   );
 }
 
