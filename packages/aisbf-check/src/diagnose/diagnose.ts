@@ -54,7 +54,8 @@ function findingOf(view: RunView, claim: Claim): Finding {
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
-  const claimsFrom = (vantage: RunView): readonly Claim[] => rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withAspects(vantage, claim));
+  const claimsFrom = (vantage: RunView): readonly Claim[] =>
+    rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withAspects(vantage, claim));
   return view.vantages === undefined ? claimsFrom(view) : claimsAcross(view.vantages, claimsFrom);
 }
 

@@ -166,7 +166,12 @@ function errorsOfSameTimeout(errors: readonly Responded[], late: readonly Aborte
   return errors.filter(({ http, tookMs }) => statuses.has(http.status) && tookMs >= 0.8 * limitMs);
 }
 
-function timeoutClaims(view: RunView, traffic: BalancerTraffic, late: readonly AbortedChat[], errors: readonly Responded[]): readonly Claim[] {
+function timeoutClaims(
+  view: RunView,
+  traffic: BalancerTraffic,
+  late: readonly AbortedChat[],
+  errors: readonly Responded[],
+): readonly Claim[] {
   const [first] = late;
   if (first === undefined) return [];
   const gaveUpMs = errors.map(({ tookMs }) => tookMs);

@@ -59,7 +59,8 @@ function cannotReach(view: RunView): readonly Claim[] {
         ...responsesFallTo(view, lost),
         ...lost.flatMap((node) => throughBalancer(view, node, gotNoNodeResponse)),
         ...view.cells.filter(
-          (testCase) => testCase.cell.entry === 'balancer' && isServedBy(testCase, lost) && (gotNoNodeResponse(testCase) || isBlocked(testCase)),
+          (testCase) =>
+            testCase.cell.entry === 'balancer' && isServedBy(testCase, lost) && (gotNoNodeResponse(testCase) || isBlocked(testCase)),
         ),
       ],
     }),

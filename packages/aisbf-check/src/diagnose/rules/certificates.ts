@@ -88,7 +88,8 @@ function variantFor(view: RunView, cases: readonly JudgedCase[]): Variant {
 /** True if the test case compares what a node offers in the TLS handshake, and not its certificate. */
 const isOffer = (testCase: TestCase): boolean => testCase.node !== undefined && testCase.part !== undefined;
 
-const failedToConnect = (testCase: JudgedCase): boolean => failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
+const failedToConnect = (testCase: JudgedCase): boolean =>
+  failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
 
 /** Returns the other test cases that fail or are blocked because clients reject these certificates. */
 function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {

@@ -162,7 +162,9 @@ function everyUser(view: RunView, known: Known): readonly Claim[] {
 
 /** Makes one claim if the nodes reject all of several global tokens as unknown, because one list holds them all. */
 function everyGlobalToken(view: RunView, known: Known): readonly Claim[] {
-  const cases = acceptedCases(view).filter((testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''));
+  const cases = acceptedCases(view).filter(
+    (testCase) => isGlobalCase(view, testCase) && known.authenticatingNodes.has(testCase.cell.node ?? ''),
+  );
   const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
   const [[first, second], [node = '']] = [identities, nodesOf(view)];
   if (first === undefined || second === undefined || !cases.every((testCase) => refusedAs(testCase, 'unknown-token'))) return [];
@@ -186,7 +188,9 @@ export const credentials: Rule = {
       authenticatingNodes: new Set(nodesWithAuthSignal(view)),
       onOtherDatabase: nodesOnOtherDatabase(view),
     };
-    const claims = view.ctx.cluster.identities.flatMap(({ id }) => MISTAKES.flatMap((pattern) => claimsForIdentity(view, known, id, pattern)));
+    const claims = view.ctx.cluster.identities.flatMap(({ id }) =>
+      MISTAKES.flatMap((pattern) => claimsForIdentity(view, known, id, pattern)),
+    );
     return [...claims, ...everyUser(view, known), ...everyGlobalToken(view, known), ...exchangedTokens(view, claims)];
   },
 };

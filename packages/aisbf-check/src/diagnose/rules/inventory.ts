@@ -47,7 +47,10 @@ const isUserOnOpenNode = (view: RunView, testCase: JudgedCase): boolean =>
 const chatsOverMissingRoutes = (view: RunView, node: string): readonly JudgedCase[] =>
   directChatsOn(view, node).filter(
     (testCase) =>
-      isUnknownRouteOrProvider(testCase) && !ofUserRoute(testCase) && !isUserOnOpenNode(view, testCase) && sameChatOnEachNode(view, testCase).some(passed),
+      isUnknownRouteOrProvider(testCase) &&
+      !ofUserRoute(testCase) &&
+      !isUserOnOpenNode(view, testCase) &&
+      sameChatOnEachNode(view, testCase).some(passed),
   );
 
 const partsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.flatMap((testCase) => testCase.cell.part ?? []));
@@ -197,7 +200,11 @@ export const inventory: Rule = {
     const nodesLackingRoutes = nodesOf(view).filter((node) => chatsOverMissingRoutes(view, node).some(({ id }) => !ofGaps.has(id)));
     const drifts = nodesOf(view).flatMap((node): readonly Drift[] => {
       const differencesOfNode = failures.filter(
-        (testCase) => testCase.cell.node === node && !withoutMajority.includes(testCase) && !outvotedButDeclared.includes(testCase) && hasPeer(view, testCase),
+        (testCase) =>
+          testCase.cell.node === node &&
+          !withoutMajority.includes(testCase) &&
+          !outvotedButDeclared.includes(testCase) &&
+          hasPeer(view, testCase),
       );
       const isShownWrong = nodesLackingRoutes.includes(node) && nodesLackingRoutes.length < nodesOf(view).length;
       if (differencesOfNode.length === 0 && !isShownWrong) return [];
@@ -206,7 +213,12 @@ export const inventory: Rule = {
       return [{ node, differences: differencesOfNode, alsoExplains: isShownWrong ? withoutMajority.filter(didNotPass) : named }];
     });
     const groups = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
-    return [...gaps, ...groups, ...(withoutMajority.length > 0 ? [noMajorityClaim(view, withoutMajority)] : []), ...notAsDeclaredClaims(view)];
+    return [
+      ...gaps,
+      ...groups,
+      ...(withoutMajority.length > 0 ? [noMajorityClaim(view, withoutMajority)] : []),
+      ...notAsDeclaredClaims(view),
+    ];
   },
 };
 

@@ -80,7 +80,8 @@ function errorsOfEveryNode(view: RunView, nodes: readonly string[]): Claim {
   });
 }
 
-const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Responded): string => JSON.stringify([method, path, bearer, http.status]);
+const requestAndStatusKey = ({ request: { method, path, bearer }, http }: Responded): string =>
+  JSON.stringify([method, path, bearer, http.status]);
 
 /** True if other nodes return the same statuses to the same requests. The proxy then only replaces the error pages. */
 function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {

@@ -34,7 +34,11 @@ const hasFailedCall = (view: RunView, provider: string): boolean =>
 function claimFor(view: RunView, standing: Standing, node: string): Claim {
   const isConfirmed = othersCompletedAround(view, standing, node);
   return makeClaim('provider-disabled', {
-    finding: { id: 'node-disabled-provider', variant: isConfirmed ? undefined : 'unconfirmed', values: { node, provider: standing.provider } },
+    finding: {
+      id: 'node-disabled-provider',
+      variant: isConfirmed ? undefined : 'unconfirmed',
+      values: { node, provider: standing.provider },
+    },
     suspects: [nodeSuspect(node), { factor: 'provider', level: standing.provider }],
     facts: [
       `${node} reports ${standing.provider} as disabled or in cooldown; it completes through ${standing.working.join(', ')}`,
@@ -61,7 +65,10 @@ export const providerDisabled: Rule = {
       .flatMap((standing) =>
         standing.cooling
           .filter((node) => !standing.working.includes(node))
-          .filter((node) => (standing.failing.length === 0 && !hasFailedCall(view, standing.provider)) || othersCompletedAround(view, standing, node))
+          .filter(
+            (node) =>
+              (standing.failing.length === 0 && !hasFailedCall(view, standing.provider)) || othersCompletedAround(view, standing, node),
+          )
           .map((node) => claimFor(view, standing, node)),
       );
   },

@@ -74,7 +74,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   );
   const isOnce = failures.length === 1 && failing.length === 1 && explains.filter(failed).length <= 1;
   const later = completed.filter((call) => call.fromMs > first.fromMs && !failing.includes(nodesIn([call])[0] ?? ''));
-  const isProviderCleared = later.length >= MIN_LATER_COMPLETIONS[hasReplied ? 'afterStatus' : 'afterNoReply'] && !mayBeRetried(first, later);
+  const isProviderCleared =
+    later.length >= MIN_LATER_COMPLETIONS[hasReplied ? 'afterStatus' : 'afterNoReply'] && !mayBeRetried(first, later);
   const [node] = failing.length === 1 && !isOverloaded && isProviderCleared ? failing : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const link = [...failing.map(nodeSuspect), ...providerOnly];

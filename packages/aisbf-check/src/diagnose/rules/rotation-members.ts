@@ -39,7 +39,9 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     return failedWith(testCase, 'all-providers-failed') && skipped.length > 0 && skipped.every((member) => suspects.includes(member));
   });
   const stopped = unique([...cases, ...cooling].flatMap(({ cell }) => cell.route ?? []));
-  const skippedChats = casesOf(view, 'route-matrix').filter((testCase) => stopped.includes(testCase.cell.route ?? '') && isBlocked(testCase));
+  const skippedChats = casesOf(view, 'route-matrix').filter(
+    (testCase) => stopped.includes(testCase.cell.route ?? '') && isBlocked(testCase),
+  );
   return makeClaim('rotation-members', {
     finding:
       nodes.length > 1
@@ -49,7 +51,9 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     facts: [
       `the responses of ${names(nodes)} to ${names(routes)} name ${names(suspects)} as failed, and no member that completed`,
       ...(cooling.length > 0 ? [`${names(unique(cooling.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
-      ...(skippedChats.length > 0 ? [`${plural(skippedChats.length, 'further chat')} over ${names(stopped)} skipped, to protect the providers`] : []),
+      ...(skippedChats.length > 0
+        ? [`${plural(skippedChats.length, 'further chat')} over ${names(stopped)} skipped, to protect the providers`]
+        : []),
       ...unique(cases.flatMap((testCase) => text(testCase, 'lastError') ?? [])).map(
         (words) => `last error that the node reported: ${words}`,
       ),

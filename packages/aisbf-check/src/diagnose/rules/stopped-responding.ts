@@ -30,7 +30,10 @@ function silenceOf(view: RunView): Silence | undefined {
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
   const sinceMs = responses.reduce((last, { atMs }) => Math.max(last, atMs), 0);
   const after = sent.filter(({ atMs }) => atMs > sinceMs);
-  if (after.length < MIN_UNANSWERED_REQUESTS || sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS))
+  if (
+    after.length < MIN_UNANSWERED_REQUESTS ||
+    sent.some(({ atMs, outcome }) => outcome.kind === 'unanswered' && atMs < sinceMs - OVERLAP_MS)
+  )
     return undefined;
   const coversEveryNode = [responses, after].map(nodesIn).every((nodes) => nodesOf(view).every((node) => nodes.has(node)));
   return coversEveryNode ? { after, sinceMs, responses: responses.length } : undefined;

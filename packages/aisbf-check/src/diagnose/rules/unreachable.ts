@@ -54,10 +54,12 @@ function errorMessageOn(view: RunView, node: string): string {
 }
 
 /** True if a server responds at the node's address, but without TLS. */
-const speaksNoTls = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
+const speaksNoTls = (view: RunView, node: string): boolean =>
+  errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
 
 /** A TLS alert says why the other side ended the handshake. */
-const tlsAlertOf = (view: RunView, node: string): string | undefined => / alert ([a-z]+(?: [a-z]+)*):/.exec(errorMessageOn(view, node))?.[1];
+const tlsAlertOf = (view: RunView, node: string): string | undefined =>
+  / alert ([a-z]+(?: [a-z]+)*):/.exec(errorMessageOn(view, node))?.[1];
 
 /** With TLS 1.3 the connection often closes before the alert is read. Then only the request for a certificate shows the reason. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
