@@ -1,4 +1,5 @@
-# The lab's cluster by hand: three nodes behind nginx, on one MySQL and one Redis, and a staging node beside them. Nothing is wrong with it.
+# A healthy cluster like the lab's: three nodes behind nginx, one MySQL, one Redis and a staging node. Run it from a clone.
+# `up` creates docker/by-hand, which git ignores, and writes the cluster file and the tokens there.
 #
 #   npm run build && docker compose -f docker/compose.yaml up -d
 #   . docker/by-hand/lab.env && npx --no-install aisbf-check diagnose --cluster docker/by-hand/aisbf-check.yaml

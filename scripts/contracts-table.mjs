@@ -54,7 +54,7 @@ function writeReleases(rows) {
     for (const row of own) suite[row.topic] = { ...suite[row.topic], [row.title]: word(row) };
     const file = join(FOLDER, `${name.replace(REPAIRED, '')}.json`);
     if (!existsSync(file))
-      throw new Error(`Failed to write what ${name} shows: there is no ${file}. Please write it first (CONTRIBUTING.md).`);
+      throw new Error(`Failed to write what ${name} shows: there is no ${file}. Please write it first (docs/internals/extending.md).`);
     const release = { ...JSON.parse(readFileSync(file, 'utf8')), [REPAIRED.test(name) ? 'seenRepaired' : 'seen']: { behaviours, suite } };
     writeFileSync(file, `${JSON.stringify(release, null, 2)}\n`);
     process.stderr.write(`wrote ${file}: ${own.length} behaviours of ${name}\n`);
