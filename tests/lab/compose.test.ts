@@ -52,10 +52,10 @@ describe('docker/compose.yaml', () => {
     expect(validate({ services: { broken: { image: 7 } } })).toBe(false);
   });
 
-  it('is accepted by Compose, if it is installed', () => {
+  it('is accepted by Compose', ({ skip }) => {
     const programs = [['docker', 'compose'] as const, ['docker-compose'] as const];
     const found = programs.find(([program, ...words]) => spawnSync(program, [...words, 'version']).status === 0);
-    if (found === undefined) return;
+    if (found === undefined) return skip('Compose is not installed');
     const [program, ...words] = found;
     const { status, stderr } = spawnSync(program, [...words, '-f', file, 'config', '-q'], { encoding: 'utf8' });
     expect({ status, stderr }).toMatchObject({ status: 0 });
